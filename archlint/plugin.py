@@ -20,15 +20,14 @@ import math
 import re
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from importlib import import_module
-from typing import TYPE_CHECKING, Any, TypeVar, get_args
+from typing import Any, TypeVar, get_args
+lazy import annotationlib
 
 from archlint.analysis.values import Known, Unknown
-from archlint.system.extension import Extension
+from archlint.common.records import dataclass, field
 from archlint.fix import Fix, Remedy, edit, either, implied_edit, quoted_edit
 from archlint.manifest.absent import NotApplicable
 from archlint.manifest.units import Dimension, UnitError, format_quantity, parse_quantity
-from archlint.common.records import dataclass, field
 from archlint.system.elements import (
     NONE,
     Broker,
@@ -57,41 +56,18 @@ from archlint.system.elements import (
     present,
     stated,
 )
+from archlint.system.extension import Extension
 from archlint.system.suppressions import Ignore, Waiver
 from archlint.system.traits import LimitKind, OpenField, Trait
 from archlint.version import PLUGIN_API as API_VERSION
-
-if TYPE_CHECKING:
-    from archlint.production.certainty import is_certain
-    from archlint.production.changes import Change, Revisions
-    from archlint.production.findings import FileFinding
-    from archlint.production.model import Production
-    from archlint.production.objects import Object
-    from archlint.production.parts import Part
-    from archlint.production.resources import Resource
-    from archlint.production.workloads import Workload
-else:
-
-    def __getattr__(name):
-        """Import and return a public name of `archlint.production` when a plug-in first asks for it."""
-        if name not in _LAZY_IMPORTS:
-            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        module, _, member = _LAZY_IMPORTS[name].partition(".")
-        return getattr(import_module(f"archlint.production.{module}"), member)
-
-
-_LAZY_IMPORTS = {
-    "Change": "changes.Change",
-    "FileFinding": "findings.FileFinding",
-    "Object": "objects.Object",
-    "Part": "parts.Part",
-    "Production": "model.Production",
-    "Resource": "resources.Resource",
-    "Revisions": "changes.Revisions",
-    "Workload": "workloads.Workload",
-    "is_certain": "certainty.is_certain",
-}
-"""Names that are imported only when a plug-in asks for them. A run on a plain manifest needs none of them."""
+lazy from archlint.production.certainty import is_certain
+lazy from archlint.production.changes import Change, Revisions
+lazy from archlint.production.findings import FileFinding
+lazy from archlint.production.model import Production
+lazy from archlint.production.objects import Object
+lazy from archlint.production.parts import Part
+lazy from archlint.production.resources import Resource
+lazy from archlint.production.workloads import Workload
 
 __all__ = [
     "API_VERSION",
@@ -658,8 +634,6 @@ def _annotations_of(function: CheckFunction) -> dict[str, Any]:
     try:
         return function.__annotations__
     except NameError:  # Python evaluates them only now, and a name may be imported for types alone
-        import annotationlib
-
         return dict(annotationlib.get_annotations(function, format=annotationlib.Format.STRING))
 
 

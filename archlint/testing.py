@@ -43,14 +43,15 @@ from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 from typing import Any
+lazy import argparse
 
 import yaml
 
+from archlint.common.records import dataclass, field, replace
+from archlint.common.speedups.yaml_import import LOADER
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, ManifestError
 from archlint.engine.findings.results import Report, ReportedFinding
-from archlint.gate.comparison import compare
-from archlint.gate.context import GateContext
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.documentation import SECTIONS, page_of
 from archlint.engine.registry.registry import Registry
@@ -59,9 +60,9 @@ from archlint.engine.session import Request, check_side, check_sources
 from archlint.files.discovery import Source
 from archlint.files.overlay import File, Folder, Node, Overlay
 from archlint.files.tree import DISK, Tree
+from archlint.gate.comparison import compare
+from archlint.gate.context import GateContext
 from archlint.plugin import Check
-from archlint.common.records import dataclass, field, replace
-from archlint.common.speedups.yaml_import import LOADER
 
 TODAY = datetime.date(2026, 11, 15)
 """The date of every fixture that states none."""
@@ -454,8 +455,6 @@ def _round_for_yaml(value: float | str) -> float | int | str:
 
 def main(arguments: list[str]) -> int:
     """Verify folders of fixtures. Given a single fixture, print an .expected.yaml with its current findings."""
-    import argparse
-
     parser = argparse.ArgumentParser(prog="python -m archlint.testing", description=main.__doc__)
     parser.add_argument("--rules", action="append", default=[], metavar="FILE", help="load custom rules from FILE")
     parser.add_argument("paths", nargs="+", type=Path, metavar="PATH", help="a folder of fixtures, or a single fixture")

@@ -13,9 +13,9 @@ from typing import Any
 import yaml
 
 from archlint.cli.main import main
+from archlint.common.records import NamedTuple
 from archlint.manifest.units import parse_rate
 from archlint.plugin import show
-from archlint.common.records import NamedTuple
 from lab.servers import LabError
 from lab.verdicts import Range, Verdict, of_caution, of_figure, of_share, of_warning
 

@@ -24,8 +24,8 @@ from typing import Any
 import pytest
 
 import archlint
-from archlint.engine.running.time_limit import TimedOut
 from archlint.common.speedups.process import without_garbage_collection
+from archlint.engine.running.time_limit import TimedOut
 from tests.support.time_limits import run_with_time_limit
 from tests.support.trees import children
 

@@ -15,8 +15,8 @@ import pytest
 
 from archlint.checks.index import MODULES
 from archlint.cli.main import group
-from archlint.engine.registration import registry_of
 from archlint.common.name_words import words_of_name
+from archlint.engine.registration import registry_of
 from archlint.report.findings.code_notes import _CHANGE_TEMPLATES
 
 pytestmark = pytest.mark.tier("lint")

@@ -5,42 +5,46 @@ from __future__ import annotations
 import datetime
 from collections.abc import Iterator, Mapping
 from functools import cached_property, partial
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from archlint.analysis.availability.budget_owners import BudgetOwners
-    from archlint.analysis.availability.cuts import SingleFailures
-    from archlint.analysis.availability.expiring_protections import ExpiringProtections
-    from archlint.analysis.availability.flow_availability import Availability
-    from archlint.analysis.availability.planes import DataPath
-    from archlint.analysis.availability.recovery_cycles import RecoveryCycles
-    from archlint.analysis.cascades.cascade import OutageModel
-    from archlint.analysis.cascades.fallback_load import TakenOver
-    from archlint.analysis.costs.system_costs import Costs
-    from archlint.analysis.geography.call_chains import CallChains
-    from archlint.analysis.geography.gravity import Geography
-    from archlint.analysis.geography.transfer import Transfers
-    from archlint.analysis.geography.typical_round_trips import TypicalGeography
-    from archlint.analysis.limits.comparison import Measures
-    from archlint.analysis.load.capacity import Capacity, ThroughputLimit
-    from archlint.analysis.load.overload.amplification import Amplification
-    from archlint.analysis.load.overload.surge_paths import SurgePaths
-    from archlint.analysis.load.overload.surges import Surges
-    from archlint.analysis.load.rates.coinciding_peaks import CoincidingPeaks
-    from archlint.analysis.load.rates.offered_load import Load
-    from archlint.analysis.load.topics.dead_letters import DeadLetters
-    from archlint.analysis.ownership import Ownership
-    from archlint.analysis.replication.counts import Replication
-    from archlint.analysis.requests.graph import RequestGraph
-    from archlint.analysis.requests.objectives import Objectives
-    from archlint.analysis.requests.slo_scope import SloScope
-    from archlint.analysis.requests.tiers import Tiers
-    from archlint.analysis.timing.latency import Latencies
-    from archlint.analysis.timing.retries import Retries
-    from archlint.analysis.timing.slow_targets import SlowWork
-    from archlint.analysis.uses import Uses
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.system.elements import Component, Element, Send, System, Topic
+lazy from archlint.analysis.availability.budget_owners import BudgetOwners
+lazy from archlint.analysis.availability.cuts import SingleFailures
+lazy from archlint.analysis.availability.expiring_protections import ExpiringProtections
+lazy from archlint.analysis.availability.flow_availability import Availability
+lazy from archlint.analysis.availability.planes import DataPath
+lazy from archlint.analysis.availability.recovery_cycles import RecoveryCycles
+lazy from archlint.analysis.cascades.cascade import OutageModel
+lazy from archlint.analysis.cascades.fallback_load import TakenOver
+lazy from archlint.analysis.cascades.further_load import further_overloads
+lazy from archlint.analysis.costs.system_costs import Costs
+lazy from archlint.analysis.geography.call_chains import CallChains
+lazy from archlint.analysis.geography.gravity import Geography
+lazy from archlint.analysis.geography.round_trips import longest_round_trip
+lazy from archlint.analysis.geography.transfer import Transfers
+lazy from archlint.analysis.geography.typical_round_trips import TypicalGeography
+lazy from archlint.analysis.limits.comparison import Measures
+lazy from archlint.analysis.limits.throughput import throughput_limits
+lazy from archlint.analysis.load.capacity import Capacity, ThroughputLimit, may_have_throughput_limits
+lazy from archlint.analysis.load.overload.amplification import Amplification
+lazy from archlint.analysis.load.overload.surge_paths import SurgePaths
+lazy from archlint.analysis.load.overload.surges import Surges
+lazy from archlint.analysis.load.rates.coinciding_peaks import CoincidingPeaks
+lazy from archlint.analysis.load.rates.known_load import NeverIdleLoad, with_defaults
+lazy from archlint.analysis.load.rates.offered_load import Load, load_of
+lazy from archlint.analysis.load.topics.dead_letters import DeadLetters
+lazy from archlint.analysis.operations.buffers import time_until_full
+lazy from archlint.analysis.ownership import Ownership
+lazy from archlint.analysis.replication.counts import Replication, replication_of
+lazy from archlint.analysis.requests.graph import RequestGraph
+lazy from archlint.analysis.requests.objectives import Objectives
+lazy from archlint.analysis.requests.related_systems import related_systems
+lazy from archlint.analysis.requests.slo_scope import SloScope
+lazy from archlint.analysis.requests.tiers import Tiers
+lazy from archlint.analysis.timing.latency import Latencies
+lazy from archlint.analysis.timing.retries import Retries
+lazy from archlint.analysis.timing.slow_targets import SlowWork
+lazy from archlint.analysis.uses import Uses
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.system.elements import Component, Element, Send, System, Topic
 
 STEADY = frozenset({"geography", "latencies", "objectives", "promises", "retries", "surge_paths"})
 """The analyses that do not depend on load. All others are computed again for each load."""
@@ -85,8 +89,6 @@ class Analyses:
     @cached_property
     def with_default_load(self) -> Analyses:
         """Return the analyses at the peak load that all analysis commands use, which includes default rates."""
-        from archlint.analysis.load.rates.known_load import with_defaults
-
         load = with_defaults(self.load)
         if load is self.load or not (load.shares or load.forwards or load.for_each_message or self.load.open_links):
             return self
@@ -115,8 +117,6 @@ class Analyses:
     @cached_property
     def _analyses_by_related_system(self) -> dict[System, Analyses]:
         """Map each system to the analyses of the group of systems that it is linked to by references."""
-        from archlint.analysis.requests.related_systems import related_systems
-
         by_system = {}
         for systems in related_systems(self.systems):
             analyses = self
@@ -131,37 +131,25 @@ class Analyses:
     @cached_property
     def load(self) -> Load:
         """Return the analysis of each component's declared and derived load."""
-        from archlint.analysis.load.rates.offered_load import load_of
-
         return load_of(self.systems)
 
     @cached_property
     def capacity(self) -> Capacity:
         """Return the analysis of how many instances run at a load, where they run, and what they can serve."""
-        from archlint.analysis.load.capacity import Capacity
-
         return Capacity(self.load, self._throughput_limits)
 
     def _throughput_limits(self, component: Component) -> Iterator[ThroughputLimit]:
-        from archlint.analysis.load.capacity import may_have_throughput_limits
-
         # Most components have none, and the comparison with the catalogue takes long to import.
         if may_have_throughput_limits(component, self.knowledge):
-            from archlint.analysis.limits.throughput import throughput_limits
-
             yield from throughput_limits(component, self._never_idle_measures)
 
     @cached_property
     def _never_idle_measures(self) -> Measures:
-        from archlint.analysis.load.rates.known_load import NeverIdleLoad
-
         return self.measures.under(self.under(NeverIdleLoad(self.load)))
 
     @cached_property
     def promises(self) -> SloScope:
         """Return the analysis of which components serve a flow with an SLO, or are critical themselves."""
-        from archlint.analysis.requests.slo_scope import SloScope
-
         return SloScope(self.systems)
 
     @property
@@ -171,115 +159,81 @@ class Analyses:
 
     def replication(self, store: Component) -> Replication:
         """Return the nodes, shards, replicas and voters of a datastore or cache."""
-        from archlint.analysis.replication.counts import replication_of
-
         return replication_of(store)
 
     @cached_property
     def single_failures(self) -> SingleFailures:
         """Return the analysis of which single instances and failure domains can take down a flow with an SLO."""
-        from archlint.analysis.availability.cuts import SingleFailures
-
         return SingleFailures(self.systems, self.promises, self.knowledge)
 
     @cached_property
     def lapses(self) -> ExpiringProtections:
         """Return the analysis of single failures that outlast a cached response, a cache or a buffer."""
-        from archlint.analysis.availability.expiring_protections import ExpiringProtections
-
         return ExpiringProtections(self.single_failures, self._time_to_fill)
 
     def _time_to_fill(self, send: Send, topic: Topic) -> float | None:
-        from archlint.analysis.operations.buffers import time_until_full
-
         return time_until_full(send, topic, self.load)
 
     @cached_property
     def availability(self) -> Availability:
         """Return the analysis of each flow's expected availability, and of the parts that lower it most."""
-        from archlint.analysis.availability.flow_availability import Availability
-
         return Availability(self.single_failures.losses, self.promises, self.knowledge)
 
     @cached_property
     def recovery_cycles(self) -> RecoveryCycles:
         """Return the analysis of cycles of components that need each other to recover."""
-        from archlint.analysis.availability.recovery_cycles import RecoveryCycles
-
         return RecoveryCycles(self.single_failures.losses)
 
     @cached_property
     def data_path(self) -> DataPath:
         """Return the analysis of where requests depend on a control plane."""
-        from archlint.analysis.availability.planes import DataPath
-
         return DataPath(self.systems, self.promises)
 
     @cached_property
     def budget_owners(self) -> BudgetOwners:
         """Return the analysis of dependencies, changes and single failures that alone use most of an error budget."""
-        from archlint.analysis.availability.budget_owners import BudgetOwners
-
         return BudgetOwners(self.availability, self.single_failures)
 
     @cached_property
     def retries(self) -> Retries:
         """Return the analysis of how long calls are retried, and how long their idempotency keys must last."""
-        from archlint.analysis.timing.retries import Retries
-
         return Retries(self.systems)
 
     @cached_property
     def slow_work(self) -> SlowWork:
         """Return the analysis of how long services keep working after their callers have given up."""
-        from archlint.analysis.timing.slow_targets import SlowWork
-
         return SlowWork(self.retries)
 
     @cached_property
     def objectives(self) -> Objectives:
         """Return the analysis of the SLOs that flows impose on the components along their paths."""
-        from archlint.analysis.requests.objectives import Objectives
-
         return Objectives(self.promises)
 
     @cached_property
     def latencies(self) -> Latencies:
         """Return the analysis of how long the calls of a flow take, when healthy and while something is slow."""
-        from archlint.analysis.timing.latency import Latencies
-
         if not self._has_regions:
             return Latencies(self.systems, self.retries)
-        from archlint.analysis.geography.round_trips import longest_round_trip
-
         return Latencies(self.systems, self.retries, partial(longest_round_trip, self.geography))
 
     @cached_property
     def surges(self) -> Surges:
         """Return the analysis of how far surges exceed the peak load."""
-        from archlint.analysis.load.overload.surges import Surges
-
         return Surges(self.load, self.surge_paths)
 
     @cached_property
     def surge_paths(self) -> SurgePaths:
         """Return the analysis of the paths that a surge takes."""
-        from archlint.analysis.load.overload.surge_paths import SurgePaths
-
         return SurgePaths(self.systems)
 
     @cached_property
     def amplification(self) -> Amplification:
         """Return the analysis of how retries add load to a failing component, and whether it recovers."""
-        from archlint.analysis.load.overload.amplification import Amplification
-
         return Amplification(self.systems, self.capacity, self.retries)
 
     @cached_property
     def outages(self) -> OutageModel:
         """Return the model that `cascade` uses to follow a failure through the system."""
-        from archlint.analysis.cascades.cascade import OutageModel
-
         return OutageModel(
             self.single_failures.losses, self.availability.parts, self.capacity, self.retries, self.amplification
         )
@@ -287,22 +241,16 @@ class Analyses:
     @cached_property
     def further_overloads(self) -> Mapping[Component, TakenOver]:
         """Return the components that a failure overloads downstream of a fallback, or through several fallbacks."""
-        from archlint.analysis.cascades.further_load import further_overloads
-
         return further_overloads(self.load, lambda: self.outages)
 
     @cached_property
     def measures(self) -> Measures:
         """Return the manifest values that are compared with technology limits."""
-        from archlint.analysis.limits.comparison import Measures
-
         return Measures(self)
 
     @cached_property
     def geography(self) -> Geography:
         """Return the regions, the zones, the links between them, and where components run."""
-        from archlint.analysis.geography.gravity import Geography
-
         return Geography(self.systems)
 
     @cached_property
@@ -319,8 +267,6 @@ class Analyses:
         }
         if not self._has_regions and len({name for names in regions_by_component.values() for name in names}) < 2:
             return None
-        from archlint.analysis.geography.typical_round_trips import TypicalGeography
-
         geography = TypicalGeography(self.geography, regions_by_component)
         typical = Analyses(self.systems, self.knowledge, self.today, self.drafted)
         typical.geography = geography
@@ -331,8 +277,6 @@ class Analyses:
     @cached_property
     def call_chains(self) -> CallChains:
         """Return the analysis of a request's total cross-region time, over all the services it passes through."""
-        from archlint.analysis.geography.call_chains import CallChains
-
         return CallChains(self.geography)
 
     def time_between_regions(self, promiser: Element, quantile: str) -> float:
@@ -346,51 +290,37 @@ class Analyses:
     @cached_property
     def transfers(self) -> Transfers:
         """Return the analysis of the data that each system moves between regions and zones, and its cost."""
-        from archlint.analysis.geography.transfer import Transfers
-
         return Transfers(self.systems, self.geography, self.load, self.knowledge)
 
     @cached_property
     def costs(self) -> Costs:
         """Return the analysis of what each system costs a month, by component and flow."""
-        from archlint.analysis.costs.system_costs import Costs
-
         analyses = self.with_default_load
         return Costs(self.systems, self.knowledge, analyses.load, analyses.transfers)
 
     @cached_property
     def tiers(self) -> Tiers:
         """Return the analysis of which components the critical components need."""
-        from archlint.analysis.requests.tiers import Tiers
-
         return Tiers(self.systems)
 
     @cached_property
     def ownership(self) -> Ownership:
         """Return the analysis of which team owns each component."""
-        from archlint.analysis.ownership import Ownership
-
         return Ownership(self.systems)
 
     @cached_property
     def dead_letters(self) -> DeadLetters:
         """Return the analysis of which topics hold messages that could not be handled."""
-        from archlint.analysis.load.topics.dead_letters import DeadLetters
-
         return DeadLetters(self.systems)
 
     @cached_property
     def uses(self) -> Uses:
         """Return the analysis of which components nothing uses."""
-        from archlint.analysis.uses import Uses
-
         return Uses(self.systems, self.dead_letters.topics)
 
     @cached_property
     def coinciding_peaks(self) -> CoincidingPeaks:
         """Return the analysis of how much derived load arrives even if the peaks of callers do not coincide."""
-        from archlint.analysis.load.rates.coinciding_peaks import CoincidingPeaks
-
         return CoincidingPeaks(self.systems, self.load.stated_terms)
 
 

@@ -8,9 +8,11 @@ from collections.abc import Iterator
 from typing import Any
 
 from archlint.analysis.memo import once
-from archlint.manifest.field_paths import key_route
 from archlint.common.records import dataclass
+from archlint.manifest.field_paths import key_route
 from archlint.system.elements import NONE, Component, Element, Item, Path, System, stated
+lazy from archlint.knowledge.generated.known_names import NAMES
+lazy from archlint.manifest.origins import unused_origin_routes
 
 REHEARSALS = ("chaos", "game_day")
 """Parts of `verification` whose `scenarios` show that controls work."""
@@ -139,8 +141,6 @@ def _is_mentioned(component: Component, words: str) -> bool:
     technology = (getattr(component.spec, "technology", None) or "").partition("@")[0]
     if any(_spaced_words(name) in words for name in (component.name, technology) if name):
         return True
-    from archlint.knowledge.generated.known_names import NAMES
-
     # Also match other names for the same technology.
     return technology in NAMES and any(NAMES.get(word) == NAMES[technology] for word in words.split())
 
@@ -244,6 +244,4 @@ def is_unchecked(store: Component, kind: str) -> bool:
 
 def unused_origins(system: System) -> Iterator[tuple[Path, str]]:
     """Yield the `origins` entries that refer to no value, each as its element's path and its route."""
-    from archlint.manifest.origins import unused_origin_routes
-
     return unused_origin_routes(system.document)

@@ -22,8 +22,8 @@ from archlint.analysis.protections.model import Gap
 from archlint.analysis.protections.single_points import MESSAGES_EXPIRE, QUEUE_DROPS, QUEUE_REJECTS
 from archlint.analysis.requests.units import request_makes
 from archlint.analysis.values import Known
-from archlint.manifest.units import format_duration
 from archlint.common.records import dataclass, replace
+from archlint.manifest.units import format_duration
 from archlint.system.elements import Component, Consume, Topic
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.primitives.message_loss import is_stated_disposable
 from archlint.analysis.replication.counts import least_instances
@@ -13,10 +12,9 @@ from archlint.analysis.technology import known_technology
 from archlint.analysis.values import Known
 from archlint.common.records import replace
 from archlint.system.elements import NONE, Broker, Component, Consume, Element, Publish, Topic, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.analysis.unhandled_messages import Deadline
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.primitives.joint_writes import is_reconciled
+lazy from archlint.analysis.unhandled_messages import Deadline, end_of_deliveries, unhandled
 
 ORDINARY_OUTAGE = MANUAL_REPAIR
 """Seconds of an outage that messages should outlast."""
@@ -35,8 +33,6 @@ def cause_that_needs(part: Publish | Consume | Topic, analyses: Analyses) -> Ele
 
 def dropping_field(publish: Publish) -> str | None:
     """Return the field that makes the publisher drop a message when the broker doesn't accept it, or None."""
-    from archlint.analysis.primitives.joint_writes import is_reconciled
-
     if is_reconciled(publish):
         return None
     if publish.spec.acks == NONE:
@@ -80,9 +76,6 @@ def early_ends(consume: Consume, analyses: Analyses) -> Iterator[Deadline]:
     has_delivery_limit = isinstance(consume.spec.max_deliveries, int)
     if not has_age_limit and not has_delivery_limit:
         return
-    # Imported lazily, because it loads the lease and buffer modules.
-    from archlint.analysis.unhandled_messages import end_of_deliveries, unhandled
-
     waiting_deadlines = unhandled(analyses, consume, topic).deadlines if has_age_limit else ()
     deadlines = [deadline for deadline in waiting_deadlines if deadline.limit == "age"]
     if has_delivery_limit and (delivery_limit := end_of_deliveries(analyses, consume, topic)):

@@ -11,10 +11,9 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import wraps
-from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
+from typing import Any, ParamSpec, TypeVar
 
-if TYPE_CHECKING:
-    from archlint.system.elements import System
+lazy from archlint.system.elements import System
 
 P = ParamSpec("P")
 K = TypeVar("K")

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from archlint.analysis.technology import behaves
-from archlint.knowledge.words import word_set
 from archlint.common.name_words import words_of_name
+from archlint.knowledge.words import word_set
 from archlint.system.elements import Component, stated
 
 

@@ -6,18 +6,16 @@ A control that isn't set differs from one that is declared to be absent (`none`)
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.load.instances import fewest, greatest
 from archlint.analysis.memo import once
 from archlint.analysis.technology import managed_runner, running, runs
 from archlint.analysis.values import Known, Unknown
-from archlint.knowledge.parsing import rows_of
 from archlint.common.records import dataclass
+from archlint.knowledge.parsing import rows_of
 from archlint.system.elements import NONE, Call, Component, Consume, Job, Network, Publish, Service, present, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.catalogue import Catalogue
 
 _PLATFORM_TECHNOLOGIES = {platform: frozenset(names.split()) for platform, names, _ in rows_of("platforms.tsv")}
 

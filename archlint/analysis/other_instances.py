@@ -17,8 +17,8 @@ from archlint.analysis.technology import behaves
 from archlint.analysis.timing.balancers import as_balancer
 from archlint.analysis.timing.proxies import standbys
 from archlint.analysis.values import Known
-from archlint.manifest.units import format_quantity
 from archlint.common.records import dataclass
+from archlint.manifest.units import format_quantity
 from archlint.system.elements import NONE, Broker, Component, Network, Service, present, stated
 
 MAX_COMMON_CAUSE_SHARE = 0.5

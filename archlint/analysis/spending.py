@@ -19,10 +19,10 @@ from archlint.analysis.cascades.cached_answers import AfterExpiry
 from archlint.analysis.cascades.stopping import Element, SharedFate
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.formulas.windows import Failing, chance_kept
-from archlint.manifest.field_paths import key_route
 from archlint.common.records import NamedTuple, dataclass, replace
-from archlint.system.elements import Component
 from archlint.common.time_units import YEAR
+from archlint.manifest.field_paths import key_route
+from archlint.system.elements import Component
 
 MIN_REDUNDANT_SHARE = 0.1
 """The smallest share of a joint outage that is charged to a redundant part, if rounding leaves it none."""

@@ -5,17 +5,15 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from functools import cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.memo import once
 from archlint.analysis.modes import mode_in, word_in
 from archlint.system.elements import Broker, Cache, Call, Caller, Component, Datastore, External, Job, Service, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.behaviours import BehaviourName
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.knowledge.running import Running
-    from archlint.knowledge.technology import DeadLetters, Limit, Technology
+lazy from archlint.knowledge.behaviours import BehaviourName
+lazy from archlint.knowledge.catalogue import Catalogue, catalogue_with
+lazy from archlint.knowledge.running import Running
+lazy from archlint.knowledge.technology import DeadLetters, Limit, Technology
+lazy from archlint.knowledge.words import word_set
 
 
 def technology_of(component: Component) -> str | None:
@@ -375,8 +373,6 @@ def release_of(component: Component) -> tuple[int, ...] | None:
 
 @cache
 def _built_in_catalogue() -> Catalogue:
-    from archlint.knowledge.catalogue import catalogue_with
-
     return catalogue_with()
 
 
@@ -396,8 +392,6 @@ def behaves_or_is_listed(component: Component, behaviour: BehaviourName) -> bool
     """Return whether the component has the behaviour, according to the catalogue or, failing that, words.tsv."""
     if technology_of(component) is None:
         return False
-    from archlint.knowledge.words import word_set
-
     return behaves(component, behaviour) or runs_on_one_of(component, word_set(f"uncatalogued/{behaviour}"))
 
 

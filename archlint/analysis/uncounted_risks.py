@@ -27,8 +27,8 @@ from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.resources import held_by_requests, may_lack_spare_instance
 from archlint.analysis.values import Known
-from archlint.manifest.field_paths import key_route
 from archlint.common.records import dataclass
+from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Cache, Call, Component, Flow, Network, Service, Topic, given
 from archlint.system.implied_calls import ways_in
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Literal, TypeAlias
+from typing import Literal, TypeAlias
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.consumers import CatchUp, active_consumers, keeps_order, parallelism
@@ -32,10 +32,11 @@ from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.values import Known
 from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Consume, Topic
-
-if TYPE_CHECKING:
-    from archlint.analysis.cascades.answers import FailureRates
-    from archlint.analysis.operations.outage_timeline import Timeline
+lazy from archlint.analysis.cascades.answers import FailureRates
+lazy from archlint.analysis.cascades.paths import FailingPaths
+lazy from archlint.analysis.duplicates.redelivery import acknowledges_late, delivery_of
+lazy from archlint.analysis.operations.outage_timeline import Timeline
+lazy from archlint.analysis.throttling import drain_of
 
 Fate: TypeAlias = Literal["dead letters", "dropped", "refused", "dropped or refused", "given up"]
 """`refused`: the topic takes no new messages. `given up`: nothing declares whether there is a dead-letter queue."""
@@ -133,8 +134,6 @@ def _blocks_partitions(consume: Consume, topic: Topic, answers: FailureRates) ->
     """Return whether some messages fail on every attempt, and so hold up all those behind them."""
     if not partitions_of(topic) or not keeps_order(topic, consume.consumer):
         return False
-    from archlint.analysis.cascades.paths import FailingPaths
-
     paths = FailingPaths(answers)
     for flow in (None, *flows_into(consume)):  # None stands for messages of no particular flow
         failure_path = paths.below(answers.message_root(consume, flow))
@@ -174,8 +173,6 @@ def unhandled(
     # Catching up is only estimated for a complete stop, and if the throughput of the consumers is reliably known.
     keeps_up = catch_up = limited_by = None
     if has_backlog and rate and share >= 1 and group is not None and group.basis.proves_room:
-        from archlint.analysis.throttling import drain_of
-
         drain = drain_of(consume, analyses, at_peak=True)
         keeps_up = drain.keeps_up
         limited_by = None if drain.limited_by is consume.consumer else drain.limited_by
@@ -294,8 +291,6 @@ def _time_of_all_deliveries(analyses: Analyses, consume: Consume, topic: Topic, 
 
 def _is_taken_once(analyses: Analyses, consume: Consume, topic: Topic) -> bool:
     """Return whether a message is acknowledged before it is processed, and no job library retries it."""
-    from archlint.analysis.duplicates.redelivery import acknowledges_late, delivery_of
-
     if worker_default(consume.consumer, "max_deliveries") is not None:
         return False
     acknowledges_after_work = acknowledges_late(consume)

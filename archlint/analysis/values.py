@@ -7,8 +7,8 @@ from contextlib import contextmanager
 from math import fsum
 from typing import Any, Generic, Literal, TypeAlias, TypeVar, overload
 
-from archlint.manifest.absent import AbsentOperand, NotApplicable
 from archlint.common.records import dataclass
+from archlint.manifest.absent import AbsentOperand, NotApplicable
 
 T = TypeVar("T")
 A = TypeVar("A")

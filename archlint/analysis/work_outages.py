@@ -13,6 +13,7 @@ from archlint.analysis.requests.slo_scope import SloScope, window_of
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.values import Derived, Known
 from archlint.system.elements import Component, Consume, Flow, Topic, given, stated
+lazy from archlint.analysis.throttling import drain_of
 
 
 def stopping_failure(component: Component, lost: Instance | Domain, analyses: Analyses) -> Failure | None:
@@ -43,8 +44,6 @@ def arrival_rate(topic: Topic, analyses: Analyses) -> Derived[float]:
 
 def catch_up_after_outage(consume: Consume, group: Usage, analyses: Analyses) -> tuple[CatchUp, Component | None]:
     """Return how a group that keeps up clears the backlog of one outage, and the dependency that slows it."""
-    from archlint.analysis.throttling import drain_of
-
     has_mean_rate = isinstance(analyses.load.mean_of_topic(given(consume.topic)), Known)
     drain = drain_of(consume, analyses, at_peak=not has_mean_rate)
     seconds, _ = consumer_outage(consume)

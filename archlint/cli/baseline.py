@@ -8,7 +8,7 @@ import sys
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -27,19 +27,23 @@ from archlint.cli.sources import (
     with_option,
     with_sources,
 )
+from archlint.common.records import dataclass, replace
 from archlint.engine import exit_codes
-from archlint.files.discovery import repository_root
+from archlint.files.discovery import READ_AT_MOST, repository_root
 from archlint.files.errors import UsageError
 from archlint.files.shell import shell_words
-from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report
-    from archlint.engine.session import Request
-    from archlint.engine.suppression.baseline import Baseline
-    from archlint.engine.suppression.baseline_update import BaselineComparison, Update
-    from archlint.engine.suppression.stale_entries import Search
-
+lazy from archlint.cli.editing.writing import save_edits, saved_text
+lazy from archlint.editing.lines import with_line_ends_of
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.engine.registration import load_registry
+lazy from archlint.engine.session import Request, exit_code, run, settings_finder
+lazy from archlint.engine.suppression.baseline import DEFAULT_FILE, Baseline
+lazy from archlint.engine.suppression.baseline_file import read_baseline, render_baseline
+lazy from archlint.engine.suppression.baseline_update import BaselineComparison, Update, compare, pruned, written
+lazy from archlint.engine.suppression.stale_entries import Search
+lazy from archlint.files.belonging import tracked_tree
+lazy from archlint.report.findings.baseline_diff import as_change, as_json, as_text
+lazy from archlint.report.footer import fault_line
 
 _OPTIONS = (
     paths_argument(),
@@ -96,8 +100,6 @@ def write(context: click.Context, /, reason: str | None, **given: Any) -> int:
     Exit codes: 0 written, 1 written but a manifest has errors, 2 usage error, 3 not written because a check couldn't
     run.
     """
-    from archlint.engine.suppression.baseline_update import written
-
     return _update_baseline("written", _run(context, given, must_exist=False), partial(written, reason=reason))
 
 
@@ -106,8 +108,6 @@ def write(context: click.Context, /, reason: str | None, **given: Any) -> int:
 @click.pass_context
 def prune(context: click.Context, /, **given: Any) -> int:
     """Remove fixed findings from the baseline, leaving other entries unchanged."""
-    from archlint.engine.suppression.baseline_update import pruned
-
     return _update_baseline("pruned", _run(context, given), pruned)
 
 
@@ -116,8 +116,6 @@ def prune(context: click.Context, /, **given: Any) -> int:
 @click.pass_context
 def check(context: click.Context, /, **given: Any) -> int:
     """Exit with 1 if a finding is new or worse than recorded, or if a recorded finding is gone."""
-    from archlint.report.findings.baseline_diff import as_text
-
     run = _run(context, given)
     comparison = run.compared()
     _print_result(run, comparison, as_text(comparison))
@@ -138,15 +136,10 @@ class _BaselineRun:
     sources: str
 
     def compared(self) -> BaselineComparison:
-        from archlint.engine.suppression.baseline_update import compare
-
         return compare(self.baseline, self.report, self.search)
 
 
 def _read_baseline(file: str, must_exist: bool) -> Baseline:
-    from archlint.engine.registration import load_registry
-    from archlint.engine.suppression.baseline_file import read_baseline
-
     return read_baseline(file, load_registry(deferred=True), must_exist)
 
 
@@ -157,12 +150,8 @@ def _run(context: click.Context, options: dict[str, Any], must_exist: bool = Tru
             raise UsageError(
                 f"{name} can't be used here, because a baseline records findings for the manifests as written"
             )
-    from archlint.files.belonging import tracked_tree
-
     # The entries of a system that a sparse checkout leaves out are not stale.
     settings = RunSettings(context, tracked_tree(os.environ))
-    from archlint.engine.suppression.baseline import DEFAULT_FILE
-
     file = settings.baseline() or DEFAULT_FILE
     if file == STANDARD_INPUT:
         raise UsageError("the baseline must be a file, not a stream; for a file named `-`, use ./-")
@@ -181,10 +170,6 @@ def _run(context: click.Context, options: dict[str, Any], must_exist: bool = Tru
 
 def _search_of(request: Request, settings: RunSettings) -> Search:
     """Return the scope of the run, which decides whether an unmatched baseline entry is stale."""
-    from archlint.engine.registration import load_registry
-    from archlint.engine.session import settings_finder
-    from archlint.engine.suppression.stale_entries import Search
-
     settings_of = settings_finder(request, load_registry(rules=request.rules, source=request.tree, deferred=True))
     return Search(
         roots=tuple(_roots(request)),
@@ -197,8 +182,6 @@ def _search_of(request: Request, settings: RunSettings) -> Search:
 
 def _report_on(request: Request, environment: str | None) -> Report | None:
     """Return the report of the request on another environment, or None if a file or a check fails there."""
-    from archlint.engine.session import run
-
     if (files := request.from_files) is None:
         request = replace(request, environment=environment)
     elif files.choice.values or files.choice.var_files:
@@ -234,8 +217,6 @@ def _source_arguments(
 
 def _run_checks(request: Request, source: str | None) -> Report:
     """Run the checks and return the report. Raises UsageError if the run could not read all sources."""
-    from archlint.engine.session import run
-
     report = run(request)
     print_source_errors(report)
     if report.gaps:
@@ -247,9 +228,6 @@ def _run_checks(request: Request, source: str | None) -> Report:
 
 def _check_request(settings: RunSettings, options: dict[str, Any]) -> Request:
     """Return the request that `archlint check` would make with these options, without a baseline."""
-    from archlint.engine.session import Request
-    from archlint.files.discovery import READ_AT_MOST
-
     other_options = ("baseline", "config", "isolated", *CHOICES)
     fields: dict[str, Any] = {name: value for name, value in options.items() if name not in other_options}
     fields |= {
@@ -279,11 +257,6 @@ def _update_baseline(action: str, run: _BaselineRun, change: Callable[[BaselineC
 
     Nothing is written if a check or a plugin failed, because its entries would be lost.
     """
-    from archlint.cli.editing.writing import save_edits, saved_text
-    from archlint.editing.lines import with_line_ends_of
-    from archlint.engine.suppression.baseline_file import render_baseline
-    from archlint.report.findings.baseline_diff import as_change
-
     if run.report.faults:
         to_stderr(f"{run.baseline.name} was not {action} because some checks couldn't run")
         return _report_faults(run.report)
@@ -299,8 +272,6 @@ def _update_baseline(action: str, run: _BaselineRun, change: Callable[[BaselineC
 
 def _print_result(run: _BaselineRun, comparison: BaselineComparison, text: str) -> None:
     """Write `text`, or the comparison as JSON, to the output file or to standard output."""
-    from archlint.report.findings.baseline_diff import as_json
-
     is_json = run.format == "json"
     content = as_json(comparison) if is_json else text
     if run.output is not None:
@@ -311,9 +282,6 @@ def _print_result(run: _BaselineRun, comparison: BaselineComparison, text: str) 
 
 def _report_faults(report: Report) -> int:
     """Print each check or plugin that failed, and return the exit code."""
-    from archlint.engine.session import exit_code
-    from archlint.report.footer import fault_line
-
     for fault in report.faults:
         to_stderr(fault_line(fault))
     return exit_code(report, "never")

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+import datetime
 from collections.abc import Callable
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 import click
 
@@ -12,13 +12,35 @@ from archlint.cli.output import to_stderr
 from archlint.cli.parameters import expand_pattern, format_option, output_option, rules_option
 from archlint.cli.reports import put
 from archlint.engine import exit_codes
-from archlint.files.errors import UsageError
-
-if TYPE_CHECKING:
-    from archlint.knowledge.blocks.block import Layer
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.plugin import Check
-    from archlint.report.pages.listing import Item
+from archlint.files.errors import NoManifestError, UsageError
+lazy from archlint.cli.checks import known_checks
+lazy from archlint.cli.settings import nearest, technologies_of
+lazy from archlint.cli.sources import without_manifest
+lazy from archlint.cli.topics import known_catalogue, unknown_technology
+lazy from archlint.engine.loading import load_workspace
+lazy from archlint.engine.registry.registry import MANIFEST_ERRORS
+lazy from archlint.engine.request import Request
+lazy from archlint.knowledge.blocks.block import Layer
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.incidents import incidents, unseen_incidents
+lazy from archlint.knowledge.problems.building import problems
+lazy from archlint.plugin import Check
+lazy from archlint.report import RenderOptions, render
+lazy from archlint.report.pages.incident_page import incident_item
+lazy from archlint.report.pages.listing import (
+    COLUMNS,
+    Item,
+    as_json,
+    as_table,
+    block_item,
+    capacity_item,
+    check_items,
+    law_item,
+    limit_item,
+    technology_items,
+)
+lazy from archlint.report.pages.problem_page import problem_item
+lazy from archlint.report.pages.recognition import recognised_items
 
 KINDS = (
     "checks",
@@ -49,8 +71,6 @@ def command(
 
     `limits` takes an optional TECHNOLOGY. `patterns --recognised` takes manifests or folders.
     """
-    from archlint.report.pages.listing import COLUMNS, as_json, as_table
-
     if recognised and kind != "patterns":
         raise UsageError("--recognised only applies to `catalog patterns`")
     if names and not recognised and (kind != "limits" or len(names) > 1):
@@ -70,15 +90,6 @@ def command(
 
 def _recognised_patterns(paths: tuple[str, ...]) -> list[Item]:
     """Return the patterns that the manifests in the paths, or below the current folder, show."""
-    import datetime
-
-    from archlint.cli.settings import nearest, technologies_of
-    from archlint.cli.sources import without_manifest
-    from archlint.engine.loading import load_workspace
-    from archlint.engine.request import Request
-    from archlint.files.errors import NoManifestError
-    from archlint.report.pages.recognition import recognised_items
-
     paths = tuple(match for path in paths for match in expand_pattern(path))
     request = Request(datetime.date.today(), paths, technologies=tuple(technologies_of(nearest())))
     try:
@@ -86,8 +97,6 @@ def _recognised_patterns(paths: tuple[str, ...]) -> list[Item]:
     except NoManifestError as error:
         raise without_manifest(error) from error
     if workspace.mistakes.findings:
-        from archlint.report import RenderOptions, render
-
         to_stderr(render(workspace.mistakes, "text", RenderOptions()))
         raise click.exceptions.Exit(exit_codes.FINDINGS)
     return recognised_items(workspace.analyses.systems.values())
@@ -106,21 +115,13 @@ class _CatalogLists:
         return [{"id": kind, "count": len(items(self))} for kind, items in _ITEMS.items()]
 
     def check_items(self) -> list[Item]:
-        from archlint.engine.registry.registry import MANIFEST_ERRORS
-        from archlint.report.pages.listing import check_items
-
         return check_items(self._checks, MANIFEST_ERRORS.values(), self._catalogue.laws())
 
     def law_items(self) -> list[Item]:
-        from archlint.report.pages.listing import law_item
-
         return [law_item(law, self._checks) for law in self._catalogue.laws()]
 
     def limit_items(self) -> list[Item]:
         """Return the limits of the named technology, or of all. Raises UsageError if it is unknown or has none."""
-        from archlint.cli.topics import unknown_technology
-        from archlint.report.pages.listing import limit_item
-
         catalogue = self._catalogue
         name = self._technology
         if name is not None and catalogue.technology(name) is None:
@@ -132,45 +133,29 @@ class _CatalogLists:
         return sorted(items, key=lambda item: item["value"] is None)  # as in JSON, those without a value come last
 
     def capacity_items(self) -> list[Item]:
-        from archlint.report.pages.listing import capacity_item
-
         return [capacity_item(capacity) for capacity in self._catalogue.capacities]
 
     def technology_items(self) -> list[Item]:
-        from archlint.report.pages.listing import technology_items
-
         return technology_items(self._catalogue)
 
     def incident_items(self) -> list[Item]:
-        from archlint.knowledge.incidents import incidents, unseen_incidents
-        from archlint.report.pages.incident_page import incident_item
-
         return [incident_item(incident) for incident in (*incidents(), *unseen_incidents())]
 
     def problem_items(self) -> list[Item]:
-        from archlint.knowledge.problems.building import problems
-        from archlint.report.pages.problem_page import problem_item
-
         return [problem_item(problem) for problem in problems()]
 
     def block_items(self, layer: Layer) -> list[Item]:
         """Return the capabilities, primitives, patterns or system patterns, as `layer` says."""
-        from archlint.report.pages.listing import block_item
-
         return [block_item(block, self._checks) for block in self._catalogue.blocks(layer)]
 
     @cached_property
     def _checks(self) -> tuple[Check, ...]:
         """Load and return all checks, and set `code` if a plugin fails to load."""
-        from archlint.cli.checks import known_checks
-
         registry, self.code = known_checks(self._rules)
         return registry.checks
 
     @cached_property
     def _catalogue(self) -> Catalogue:
-        from archlint.cli.topics import known_catalogue
-
         return known_catalogue()
 
 

@@ -7,7 +7,7 @@ import os
 import sys
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -37,21 +37,39 @@ from archlint.cli.sources import (
     with_sources,
     without_manifest,
 )
+from archlint.common.notes import SETUP, Note
+from archlint.common.phrases import counted
+from archlint.common.records import replace
 from archlint.engine import exit_codes
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.hook import is_hook, is_push
 from archlint.files.tree import DISK
 from archlint.manifest.field_paths import route_below
-from archlint.common.notes import SETUP, Note
-from archlint.common.phrases import counted
-from archlint.common.records import replace
 from archlint.report import FORMATS, TEXT_FORMATS, RenderOptions, render
 from archlint.report.style import visible
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report
-    from archlint.engine.request import Request
-    from archlint.queries.changes import FlowAndCostChanges
+lazy from archlint.cli.editing import fixing
+lazy from archlint.cli.editing.fixing import fixable_errors
+lazy from archlint.cli.help_groups import OPTIONS_OF_CHECK, write_groups
+lazy from archlint.cli.hints import source_of
+lazy from archlint.engine.configuration.shown import settings_rows
+lazy from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.engine.registration import load_registry
+lazy from archlint.engine.request import Imports, Request
+lazy from archlint.engine.session import names_of, run, settings_finder
+lazy from archlint.engine.teams.reading import own_manifests
+lazy from archlint.engine.teams.skipped_siblings import with_skipped_siblings
+lazy from archlint.files.discovery import READ_AT_MOST, is_manifest
+lazy from archlint.files.shell import shell_words
+lazy from archlint.gate.configuration.base_settings import with_base_technologies
+lazy from archlint.gate.unrelated_change import report_of_unrelated_change
+lazy from archlint.knowledge.dates import OLD_DATA
+lazy from archlint.queries.changes import FlowAndCostChanges, flow_and_cost_changes
+lazy from archlint.report.accepted_risks import register_as_json, register_as_text
+lazy from archlint.report.findings.changed_files import unchecked_file_lines
+lazy from archlint.report.findings.code_notes import change_note_lines
+lazy from archlint.report.footer import fault_line
+lazy from archlint.report.links import with_links
 
 PROFILES = ("starter", "standard", "strict")
 FAIL_LEVELS = ("error", "warning", "info", "never")
@@ -73,8 +91,6 @@ class CheckCommand(ReportingCommand):
 
     def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """Write the options of `check --help` in groups."""
-        from archlint.cli.help_groups import OPTIONS_OF_CHECK, write_groups
-
         records = ((max(option.opts, key=len), option.get_help_record(ctx)) for option in self.get_params(ctx))
         rows = {name: record for name, record in records if record and name.startswith("--")}
         write_groups(formatter, rows, OPTIONS_OF_CHECK, "Other options")
@@ -82,8 +98,6 @@ class CheckCommand(ReportingCommand):
 
 def _as_path_if_manifest(argument: str) -> str:
     """Prefix `./` to a manifest whose name starts with a dash, so that it isn't parsed as an option."""
-    from archlint.files.discovery import is_manifest
-
     is_file = argument.startswith("-") and is_manifest(os.path.basename(argument)) and os.path.lexists(argument)
     return os.path.join(os.curdir, argument) if is_file else argument
 
@@ -237,10 +251,6 @@ def run_check(
         raise UsageError("--show-accepted lists all current accepted risks and can't be used with --new-since")
     if settings.given("fail_on_not_judged") and new_since is None:
         raise UsageError("--fail-on-not-judged requires --new-since, because it applies to changed files")
-    # Import the engine only after validating the options, because it takes most of a small run's time.
-    from archlint.engine.request import Request
-    from archlint.files.discovery import READ_AT_MOST
-
     formats = {settings.format, *(output.format for output in outputs)}
     request = Request(
         paths=settings.paths,
@@ -281,8 +291,6 @@ def run_check(
     if show_settings or show_files:
         return _show_settings_or_files(request, settings, show_settings)
     if fix or diff:
-        from archlint.cli.editing import fixing
-
         if source is not None or further:
             raise UsageError("--fix and --diff only edit manifests and can't be used with --from")
         uncompared = with_environment(_without_comparison(request, settings))
@@ -293,8 +301,6 @@ def run_check(
             settings = RunSettings(context)
             request = replace(request, revision=settings.revision, configurations=settings.configurations)
     if new_since is not None and (request.technologies or settings.configurations.of_run().paths("technologies")):
-        from archlint.gate.configuration.base_settings import with_base_technologies
-
         request = context.with_resource(with_base_technologies(request))
     request = complete(request, source, further, objective)
     if show_accepted:
@@ -307,8 +313,6 @@ def run_check(
     print_source_errors(report)
     report = report.with_first_notes((*request.setup_notes, *map(Note, settings.left_out(report))))
     if (manual := settings.manual()) is not None:
-        from archlint.report.links import with_links
-
         report = with_links(report, manual)
     options = RenderOptions(
         show_unknown=show_unknown,
@@ -336,8 +340,6 @@ def run_check(
 
 def _without_comparison(request: Request, settings: RunSettings) -> Request:
     """Return the request for only the head revision of `--new-since`."""
-    from archlint.engine.request import Imports
-
     if request.revision is None:
         return request
     return replace(
@@ -357,8 +359,6 @@ def _configured_formats(settings: RunSettings, outputs: tuple[Output, ...]) -> d
 
 
 def _changed_values(request: Request, report: Report) -> FlowAndCostChanges:
-    from archlint.queries.changes import flow_and_cost_changes
-
     assert report.since is not None
     changes = flow_and_cost_changes(request, report.since)
     if request.deployment_files is None or not request.touches_deployment_files:
@@ -369,13 +369,9 @@ def _changed_values(request: Request, report: Report) -> FlowAndCostChanges:
 
 def _fixable_errors(request: Request, report: Report) -> int:
     """Return how many errors `--fix` would correct, or 0 unless the run checked manifest files as written."""
-    from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-
     is_as_written = request.stdin is None and request.stand_in is None and not report.assumptions
     if not is_as_written or not any(finding.code in MANIFEST_ERRORS for finding in report.findings):
         return 0
-    from archlint.cli.editing.fixing import fixable_errors
-
     return fixable_errors(request)
 
 
@@ -383,14 +379,10 @@ def _pass_unrelated_change(request: Request) -> Report | None:
     """Return a passing report if the change touches none of the gate's inputs, or None."""
     if request.revision is None:
         return None
-    from archlint.gate.unrelated_change import report_of_unrelated_change
-
     return report_of_unrelated_change(request)
 
 
 def _run_checks(request: Request) -> Report:
-    from archlint.engine.session import run
-
     try:
         return run(request)
     except NoManifestError as error:
@@ -404,8 +396,6 @@ def _with_skipped_siblings(report: Report, request: Request) -> Report:
         return report
     if all(os.path.exists(os.path.join(place, ".git")) for place in request.places):
         return report
-    from archlint.engine.teams.skipped_siblings import with_skipped_siblings
-
     return with_skipped_siblings(report, request)
 
 
@@ -413,26 +403,17 @@ def _suggest_from_option(report: Report, request: Request) -> None:
     """Print how to read a path with `--from`, if it is another tool's file and was read as a manifest."""
     # A schema error (MAN002) at the top level suggests that the file isn't a manifest at all.
     if any(finding.code == "MAN002" and not route_below(finding.path, 1) for finding in report.findings):
-        from archlint.cli.hints import source_of
-        from archlint.files.shell import shell_words
-
         for path in request.paths:
             if source := source_of(Path(path)):
                 to_stderr(f"{path} is not a manifest. Try `archlint check --from {source} {shell_words(path)}`")
 
 
 def _show_settings_or_files(request: Request, settings: RunSettings, show_settings: bool) -> int:
-    from archlint.engine.registration import load_registry
-    from archlint.engine.session import names_of, settings_finder
-    from archlint.engine.teams.reading import own_manifests
-
     request, _ = own_manifests(request)
     names = names_of(request)
     if not show_settings:
         to_stdout("".join(f"{visible(name)}\n" for name in names))
         return exit_codes.CLEAN
-    from archlint.engine.configuration.shown import settings_rows
-
     is_json = settings.given("format") == "json"
     write = settings_as_json if is_json else settings_as_text
     registry = load_registry(rules=request.rules, source=request.revision or request.tree, deferred=True)
@@ -443,9 +424,6 @@ def _show_settings_or_files(request: Request, settings: RunSettings, show_settin
 
 def _show_accepted(request: Request, settings: RunSettings, color: str) -> int:
     """Print the accepted risks, and any manifest errors or failed checks that make the list incomplete."""
-    from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-    from archlint.report.accepted_risks import register_as_json, register_as_text
-
     with progress("checking"):
         report = _run_checks(replace(request, lists_accepted=True, tries_fixes=False))
     options = options_for_terminal(color, RenderOptions(quiet=True))
@@ -492,8 +470,6 @@ def _write_reports(
 ) -> None:
     """Write the report to each output file and to standard output, and its notes and faults to standard error."""
     if file_options.quiet:
-        from archlint.knowledge.dates import OLD_DATA
-
         report = replace(report, note_records=tuple(note for note in report.note_records if note.kind != OLD_DATA))
     show_notes(_notes_to_show(report, format))
     for output in outputs:
@@ -506,9 +482,6 @@ def _write_reports(
     # Unchecked files and notes on cited code go to standard error, unless a full text report shows them.
     has_change_notes = report.not_judged or (report.since and report.since.code_notes)
     if has_change_notes and (file_options.quiet or not on_stdout or format not in TEXT_FORMATS):
-        from archlint.report.findings.changed_files import unchecked_file_lines
-        from archlint.report.findings.code_notes import change_note_lines
-
         code_lines = change_note_lines(report, lists_all=format not in ("text", "markdown"))
         to_stderr("\n".join(map(visible, (*code_lines, *unchecked_file_lines(report)))))
     if on_stdout and format in TEXT_FORMATS:
@@ -517,7 +490,5 @@ def _write_reports(
     if on_stdout:
         to_stdout(render(report, format, file_options), "utf-8")
     if report.faults:
-        from archlint.report.footer import fault_line
-
         for fault in report.faults:
             to_stderr(fault_line(fault))

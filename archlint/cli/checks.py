@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from archlint.cli.output import to_stderr
 from archlint.engine import exit_codes
-
-if TYPE_CHECKING:
-    from archlint.engine.registry.registry import Registry
+lazy from archlint.cli.settings import nearest, rules_of
+lazy from archlint.engine.registration import load_registry
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.report.footer import fault_line
 
 
 def known_checks(rules: Sequence[str] = ()) -> tuple[Registry, int]:
@@ -17,10 +17,6 @@ def known_checks(rules: Sequence[str] = ()) -> tuple[Registry, int]:
 
     The registry has the rules of these files, or else those of the configuration.
     """
-    from archlint.cli.settings import nearest, rules_of
-    from archlint.engine.registration import load_registry
-    from archlint.report.footer import fault_line
-
     registry = load_registry(rules=rules or rules_of(nearest()))
     for fault in registry.faults:
         to_stderr(fault_line(fault))

@@ -20,8 +20,8 @@ from urllib.error import HTTPError
 from urllib.parse import quote
 from urllib.request import HTTPRedirectHandler, Request, build_opener
 
-from archlint.files.ci import open_merge_requests
 from archlint.common.records import dataclass
+from archlint.files.ci import open_merge_requests
 from archlint.report.comment_heading import HEADING_START, QUIET_HEADINGS
 
 NO_REPORT = (

@@ -2,21 +2,18 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+lazy import click
+lazy from click.shell_completion import CompletionItem
 
-if TYPE_CHECKING:
-    import click
-    from click.shell_completion import CompletionItem
+lazy from archlint.engine.registration import load_registry
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.guides.reading import GUIDES, recipes
 
 _GROUPS = {"ALL": "every check", "CORE": "the core risks"}
 
 
 def checks(context: click.Context, parameter: click.Parameter, typed: str) -> list[CompletionItem]:
     """Return the completions for check codes and families. In a list with commas, the last is completed."""
-    from click.shell_completion import CompletionItem
-
-    from archlint.engine.registration import load_registry
-
     earlier, comma, prefix = typed.rpartition(",")
     titles = {check.code: check.name for check in load_registry().checks}
     families = dict.fromkeys(code[:3] for code in titles)
@@ -30,11 +27,6 @@ def checks(context: click.Context, parameter: click.Parameter, typed: str) -> li
 
 def topics(context: click.Context, parameter: click.Parameter, typed: str) -> list[CompletionItem]:
     """Return the completions for `explain`: check codes, technologies, guides and recipes."""
-    from click.shell_completion import CompletionItem
-
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.knowledge.guides.reading import GUIDES, recipes
-
     # A selector without digits is a group of checks, such as `LAW`, and not a code.
     codes = [item for item in checks(context, parameter, typed) if not item.value.isalpha()]
     names = sorted([*Catalogue().slugs(), *GUIDES, *(recipe.topic for recipe in recipes())])

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager
+lazy import logging
 
 from archlint.files.log import LOGGER, stage
 from archlint.report.style import visible
@@ -16,7 +17,6 @@ def debug_log() -> Iterator[None]:
     if os.environ.get("ARCHLINT_DEBUG", "").lower() in ("", "0", "false", "no", "off"):
         yield
         return
-    import logging
 
     class OneLine(logging.Formatter):
         def format(self, record: logging.LogRecord) -> str:

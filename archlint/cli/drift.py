@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING
 
 import click
 
@@ -22,11 +21,15 @@ from archlint.cli.sources import (
 )
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
-
-if TYPE_CHECKING:
-    from archlint.drift.comparison import Drift
-    from archlint.manifest.loading import Loaded
-    from archlint.prometheus.run import Monitoring
+lazy from archlint.cli.progress import progress
+lazy from archlint.drift.comparison import Drift
+lazy from archlint.drift.report import as_json, as_text
+lazy from archlint.drift.run import InvalidManifestError, find_drift
+lazy from archlint.manifest.loading import Loaded
+lazy from archlint.prometheus.drift import drift_from
+lazy from archlint.prometheus.run import Monitoring
+lazy from archlint.report.inventory import as_data
+lazy from archlint.report.style import visible
 
 
 @click.command("drift", cls=ReportingCommand)
@@ -66,11 +69,6 @@ def command(
 
     Exit codes: 0 no differences, 1 differences or an unreadable file, 2 usage error or server error.
     """
-    from archlint.drift.report import as_json, as_text
-    from archlint.drift.run import InvalidManifestError, find_drift
-    from archlint.report.inventory import as_data
-    from archlint.report.style import visible
-
     files, monitoring = split_files_and_monitoring(requested_sources(source, paths, further), [manifest])
     if names and not files:
         raise UsageError(
@@ -105,9 +103,6 @@ def command(
 
 def _drift_from_monitoring(monitoring: Monitoring, manifest: Loaded) -> list[Drift]:
     """Query the monitoring server, and return where its measurements differ from the manifest."""
-    from archlint.cli.progress import progress
-    from archlint.prometheus.drift import drift_from
-
     system = monitoring.system_of(manifest)
     with progress(monitoring.progress_line):
         measurements = monitoring.measurements(system)

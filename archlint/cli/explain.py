@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import click
 
 from archlint.cli.completion import topics
@@ -11,9 +9,9 @@ from archlint.cli.output import options_for_terminal, to_stdout
 from archlint.cli.parameters import color_option, format_option, output_option, rules_option
 from archlint.cli.reports import put
 from archlint.files.errors import UsageError
-
-if TYPE_CHECKING:
-    from archlint.report.pages.explanation import Explanation
+lazy from archlint.cli.checks import known_checks
+lazy from archlint.cli.topics import explain_topic
+lazy from archlint.report.pages.explanation import Explanation, render_explanation, styled_text
 
 
 @click.command("explain")
@@ -41,10 +39,6 @@ def command(words: tuple[str, ...], rules: tuple[str, ...], format: str, output:
       codes                   what CORE, LAW and the other selectors mean
       assistant               a guide for coding assistants
     """
-    from archlint.cli.checks import known_checks
-    from archlint.cli.topics import explain_topic
-    from archlint.report.pages.explanation import render_explanation
-
     registry, code = known_checks(rules)
     if len(words) > 1 and all(registry.find(word.upper()) for word in words):
         raise UsageError(f"`explain` takes one check at a time, such as `archlint explain {words[0]}`")
@@ -61,8 +55,6 @@ def command(words: tuple[str, ...], rules: tuple[str, ...], format: str, output:
 
 def _print_styled(explanation: Explanation, width: int) -> None:
     """Print the explanation with rich if it is installed, else with bold headings."""
-    from archlint.report.pages.explanation import render_explanation, styled_text
-
     # rich is optional: it would be a quarter of the installation, for this alone.
     try:
         from rich.console import Console

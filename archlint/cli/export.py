@@ -6,7 +6,7 @@ import datetime
 import os
 from collections.abc import Container, Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -14,19 +14,25 @@ from archlint.cli.output import show_notes, to_file, to_stdout
 from archlint.cli.parameters import date_of, output_option, paths_argument
 from archlint.cli.queries import open_workspace
 from archlint.cli.settings import RunSettings, configuration_options
-from archlint.engine import exit_codes
-from archlint.files.discovery import is_manifest
-from archlint.files.errors import NoManifestError, UsageError
-from archlint.files.shell import shell_words
 from archlint.common.phrases import listed
 from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.other_systems import AcceptedRisk
-    from archlint.engine.request import Request
-    from archlint.files.discovery import Source
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.system.elements import System
+from archlint.engine import exit_codes
+from archlint.files.discovery import Source, is_manifest, read_source
+from archlint.files.errors import NoManifestError, UsageError
+from archlint.files.shell import shell_words
+lazy from archlint.cli.sources import without_manifest
+lazy from archlint.engine.findings.other_systems import AcceptedRisk
+lazy from archlint.engine.registration import load_registry
+lazy from archlint.engine.registry.read_settings import settings_of_plugins
+lazy from archlint.engine.request import Request
+lazy from archlint.engine.session import run
+lazy from archlint.engine.teams.copies import export_date
+lazy from archlint.engine.teams.exporting import export_text, settings_left_out
+lazy from archlint.engine.teams.links import DescribedSystem
+lazy from archlint.engine.teams.reading import own_manifests
+lazy from archlint.files.boundary import reject_link_out
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.system.elements import System
 
 
 @click.command("export")
@@ -48,11 +54,6 @@ def command(
 
     Exit codes: 0 exported, 1 the manifest has errors, 2 usage error or unreadable deployment files.
     """
-    from archlint.engine.registration import load_registry
-    from archlint.engine.registry.read_settings import settings_of_plugins
-    from archlint.engine.request import Request
-    from archlint.engine.teams.exporting import export_text
-
     if "-" in paths:
         raise UsageError("export can't read standard input; pass the path to a manifest")
     settings = RunSettings(context)
@@ -86,8 +87,6 @@ def command(
 
 def _accepted_risks(request: Request, system: str, output: str | None) -> tuple[list[AcceptedRisk], list[str]]:
     """Run the checks, and return the system's accepted risks and notes on any that may be missing."""
-    from archlint.engine.session import run
-
     request = replace(request, lists_accepted=True)
     try:
         report = run(request)
@@ -105,9 +104,6 @@ def _accepted_risks(request: Request, system: str, output: str | None) -> tuple[
 
 def _only_manifest(request: Request, output: str | None) -> tuple[Request, Source]:
     """Return the request without the paths of `others`, and its manifest. Raises UsageError unless there is one."""
-    from archlint.cli.sources import without_manifest
-    from archlint.engine.teams.reading import own_manifests
-
     try:
         request, sources = own_manifests(request)
     except NoManifestError as error:
@@ -129,11 +125,6 @@ def _is_same_file(path: str, other: str | None) -> bool:
 
 def _reject_other_file(path: str, system: str) -> None:
     """Raise UsageError if the file has anything but an earlier export of this system."""
-    from archlint.engine.teams.copies import export_date
-    from archlint.engine.teams.links import DescribedSystem
-    from archlint.files.boundary import reject_link_out
-    from archlint.files.discovery import read_source
-
     reject_link_out(path)
     if not os.path.isfile(path):
         return
@@ -144,8 +135,6 @@ def _reject_other_file(path: str, system: str) -> None:
 
 def _notes(system: System, catalogue: Catalogue, of_plugins: Container[str], output: str | None) -> Iterator[str]:
     """Yield notes on what other teams won't get from this export."""
-    from archlint.engine.teams.exporting import settings_left_out
-
     if keys := settings_left_out(system.document, catalogue, of_plugins):
         yield f"omitted settings that no check uses or that may be sensitive: {listed(keys, most=len(keys))}"
     if output is not None and not is_manifest(os.path.basename(output)):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import copy
 import os
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -13,19 +13,17 @@ from archlint.cli import check
 from archlint.cli.gate_inputs import with_gate_inputs
 from archlint.cli.parameters import expand_pattern
 from archlint.cli.settings import RunSettings
+from archlint.common.notes import SETUP, Note
+from archlint.common.records import replace
 from archlint.files.ci import ci_variable
 from archlint.files.discovery import repository_root, searched_paths
 from archlint.files.errors import UsageError
 from archlint.files.git import HEAD, Repository
 from archlint.files.hook import PASS_BASE, base_of_gate, has_tracked_changes, is_trusted_change, may_have_no_commits
 from archlint.files.paths import relative_path
-from archlint.files.revision import only_repository_around
-from archlint.common.notes import SETUP, Note
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.request import Request
-    from archlint.files.revision import Revision
+from archlint.files.revision import Revision, only_repository_around
+lazy from archlint.engine.request import Request
+lazy from archlint.gate.configuration.base_settings import with_base_settings
 
 _FAIL_ON = "warning"
 _BLOCK = ("ALL",)
@@ -127,8 +125,6 @@ def _with_defaults(request: Request, source: str | None, further: tuple[str, ...
     """Return the request with the files that the gate reads, and the settings that a fork can't change."""
     request = replace(request, default_fail_on=_FAIL_ON)
     if not request.allow_new_ignores:
-        from archlint.gate.configuration.base_settings import with_base_settings
-
         context = click.get_current_context()
         notes = (_NO_NEW_IGNORES, *request.setup_notes)
         request = context.with_resource(with_base_settings(replace(request, setup_notes=notes)))

@@ -5,17 +5,22 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 from functools import cache, partial
-from typing import TYPE_CHECKING
 
 from archlint.cli.sources import objective_for, with_environment, with_sources
-from archlint.files.discovery import STANDARD_INPUT
-from archlint.files.paths import relative_path
 from archlint.common.notes import SETUP, Note
 from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.request import Request
-    from archlint.files.discovery import Source
+from archlint.files.discovery import STANDARD_INPUT, Source, shown_path
+from archlint.files.paths import relative_path
+lazy from archlint.common.phrases import first_few, listed_names
+lazy from archlint.engine.findings.scope import includes_folder
+lazy from archlint.engine.request import Imports, Request
+lazy from archlint.engine.teams.paths import exclusions, other_paths
+lazy from archlint.engine.teams.reading import own_manifests
+lazy from archlint.files.base_manifests import read_base_manifests
+lazy from archlint.files.input_split import folder_of, split_inputs
+lazy from archlint.files.live_manifests import is_live
+lazy from archlint.gate.inputs.goals import goals_of
+lazy from archlint.knowledge.languages import is_source_code
 
 _FILES_NAMED = 3
 
@@ -30,10 +35,6 @@ def with_gate_inputs(request: Request, source: str | None, further: tuple[str, .
 
 
 def _all_inputs(request: Request, further: tuple[str, ...], objective: str) -> Request:
-    from archlint.engine.teams.reading import own_manifests
-    from archlint.files.input_split import split_inputs
-    from archlint.files.live_manifests import is_live
-
     of_manifests = replace(request, default_slo=objective)
     base = _base_manifests(request, in_run=False)
     in_run = base if request.workspace else _base_manifests(request, in_run=True)
@@ -78,20 +79,14 @@ def _folders(request: Request) -> list[str]:
 
 def _base_manifests(request: Request, *, in_run: bool) -> Sequence[Source]:
     """Return the team's manifests in the base commit: all, or with `in_run` those in the run's paths."""
-    from archlint.engine.teams.paths import exclusions, other_paths
-    from archlint.files.base_manifests import base_manifests
-
     assert request.revision is not None
     # The copies of other teams' manifests don't count. Which those are, the change must not decide.
     copies = exclusions(other_paths(replace(request, may_choose_inputs=False), ()), request)
-    return base_manifests(request.revision, request.places, (*copies, *request.exclude), (), in_run)
+    return read_base_manifests(request.revision, request.places, (*copies, *request.exclude), (), in_run)
 
 
 def _manifests_above(places: Sequence[str], manifests: Sequence[Source]) -> list[Source]:
     """Return those of the manifests that are in the nearest folder which contains all the places."""
-    from archlint.engine.findings.scope import includes_folder
-    from archlint.files.input_split import folder_of
-
     folders = map(folder_of, manifests)
     above = [folder for folder in folders if all(includes_folder([folder], place) for place in places)]
     nearest = max(above, key=len, default=None)
@@ -99,8 +94,6 @@ def _manifests_above(places: Sequence[str], manifests: Sequence[Source]) -> list
 
 
 def _of_files(request: Request, further: tuple[str, ...], objective: str) -> Request:
-    from archlint.engine.request import Imports
-
     assert request.split is not None
     folders = tuple(dict.fromkeys(map(relative_path, request.split.folders)))
     request = replace(request, paths=folders, workspace=False, other_paths=(), imports=Imports())
@@ -117,8 +110,6 @@ def _with_files(request: Request, source: str, further: tuple[str, ...], objecti
 
 def _without_manifests(request: Request, further: tuple[str, ...], objective: str) -> Request:
     """Return the request for the deployment files and the code. It is an error if there is neither."""
-    from archlint.knowledge.languages import is_source_code
-
     revision = request.revision
     assert revision is not None
     assert request.split is not None
@@ -137,8 +128,6 @@ def _beside_manifests(
     request: Request, further: tuple[str, ...], objective: str, base: Sequence[Source], head: Sequence[Source]
 ) -> Request:
     """Return the request for the deployment files, with the SLOs and tiers of the manifests above them."""
-    from archlint.gate.inputs.goals import goals_of
-
     # `--set` and `--scale-load` name the manifests' values.
     request = _of_files(replace(request, allow_empty=True, overrides=(), scale_load=None), further, objective)
     assert request.from_files is not None
@@ -148,10 +137,6 @@ def _beside_manifests(
 
 def _noting_other_folders(request: Request) -> Request:
     """Return the request with a note on the changed files that its paths leave out."""
-    from archlint.engine.findings.scope import includes_folder
-    from archlint.files.discovery import shown_path
-    from archlint.common.phrases import first_few, listed_names
-
     assert request.revision is not None
     changed = request.revision.changed if request.paths and not request.workspace else ()
     outside = [shown_path(path) for path in changed if not includes_folder(request.folders, path)]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import sys
 from contextlib import nullcontext
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import click
 
@@ -29,13 +29,24 @@ from archlint.cli.sources import (
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
 from archlint.importers import SOURCES
-
-if TYPE_CHECKING:
-    from archlint.engine.request import Request
-    from archlint.importers.importing import Imported
-    from archlint.manifest.loading import Loaded
-    from archlint.prometheus.run import Monitoring
-
+lazy from archlint.cli.editing.writing import save_edits
+lazy from archlint.cli.overwrite_guard.own_files import write_manifest
+lazy from archlint.drift.run import contradictions
+lazy from archlint.editing.lines import difference
+lazy from archlint.editing.live_values import merged_under
+lazy from archlint.editing.merging import MergeError, MergeResult, merge
+lazy from archlint.engine.live.joining import fit_draft_to_manifest
+lazy from archlint.engine.request import Request
+lazy from archlint.engine.texts import join_with_files
+lazy from archlint.files.boundary import reject_link_out
+lazy from archlint.files.discovery import read_source
+lazy from archlint.importers.importing import Imported, import_sources
+lazy from archlint.manifest.field_paths import format_route
+lazy from archlint.manifest.loading import Loaded, load
+lazy from archlint.prometheus.run import Monitoring
+lazy from archlint.prometheus.updating import updated
+lazy from archlint.report.inventory import as_data
+lazy from archlint.report.style import visible
 
 _EPILOG = "Sources: auto (detects the type), " + ", ".join(f"{name} ({title})" for name, (_, title) in SOURCES.items())
 _EPILOG += ", prometheus (metrics from a server URL)"
@@ -78,8 +89,6 @@ def command(
 
     Exit codes: 0 imported, 1 a file couldn't be read, 2 usage error or server error.
     """
-    from archlint.importers.importing import import_sources
-
     if is_written and into is None:
         raise UsageError("--write requires --into MANIFEST")
     if into is not None and (format != "text" or output is not None):
@@ -103,8 +112,6 @@ def command(
     if output is None or format == "json":
         put(text, output, json=True)
     else:
-        from archlint.cli.overwrite_guard.own_files import write_manifest
-
         used = {origin.file.path for origin in imported.finished.origins.values()}
         write_manifest(output, text, "import", filter(None, used), force)
     return exit_codes.FINDINGS if imported.errors else exit_codes.CLEAN
@@ -112,10 +119,6 @@ def command(
 
 def _with_measurements(text: str, name: str, monitoring: Monitoring, request: Request | None = None) -> Loaded:
     """Return the manifest with the values that the monitoring server has for it. Raises UsageError if it has none."""
-    from archlint.editing.merging import MergeError
-    from archlint.manifest.loading import load
-    from archlint.prometheus.updating import updated
-
     manifest = load(text.encode(), name)
     if manifest.manifest is None:
         raise UsageError(f"can't measure {name} because the manifest is invalid: {manifest.problems[0].message}")
@@ -132,20 +135,6 @@ def _with_measurements(text: str, name: str, monitoring: Monitoring, request: Re
 
 def _merge_into_manifest(imported: Imported | None, monitoring: Monitoring | None, into: str, is_written: bool) -> int:
     """Show what an import or monitoring adds to a manifest, write it if `is_written`, and return the exit code."""
-    from pathlib import Path
-
-    from archlint.cli.editing.writing import save_edits
-    from archlint.drift.run import contradictions
-    from archlint.editing.lines import difference
-    from archlint.editing.live_values import merged_under
-    from archlint.editing.merging import MergeError, MergeResult, merge
-    from archlint.engine.live.joining import fit_draft_to_manifest
-    from archlint.engine.texts import join_with_files
-    from archlint.files.boundary import reject_link_out
-    from archlint.files.discovery import read_source
-    from archlint.manifest.loading import load
-    from archlint.report.style import visible
-
     reject_link_out(into)
     source = read_source(Path(into))
     loaded = load(source.content, source.name)
@@ -179,9 +168,6 @@ def _merge_into_manifest(imported: Imported | None, monitoring: Monitoring | Non
 
 def _as_json(imported: Imported) -> str:
     """Return the draft as JSON, with the origin of each field, the open questions and the remarks."""
-    from archlint.manifest.field_paths import format_route
-    from archlint.report.inventory import as_data
-
     manifest = imported.finished.data
     fields = [
         {"path": format_route(path, manifest), "file": origin.file.name, "line": origin.place.line, "note": origin.note}

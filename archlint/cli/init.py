@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import sys
-from typing import TYPE_CHECKING
 
 import click
 
@@ -18,16 +17,23 @@ from archlint.cli.sources import (
     print_import_notes,
     print_inventory,
 )
+from archlint.common.phrases import first_few
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
 from archlint.files.shell import shell_words
-from archlint.common.phrases import first_few
 from archlint.report.style import visible
-
-if TYPE_CHECKING:
-    from archlint.importers.importing import Imported
-    from archlint.importers.selection.record import DeclaredLink
+lazy from archlint.cli.schema import for_editors
+lazy from archlint.common.records import replace
+lazy from archlint.editing.live_starter import live_starter
+lazy from archlint.files.boundary import root_of, why_outside
+lazy from archlint.files.starter import STARTER
+lazy from archlint.importers import DEPLOYED
+lazy from archlint.importers.drafting.flows import SYSTEM_OBJECTIVE
+lazy from archlint.importers.drafting.names import as_name
+lazy from archlint.importers.importing import AUTO, Imported, SourceRequest, import_sources
+lazy from archlint.importers.selection.record import DeclaredLink
+lazy from archlint.manifest.text.writing import scalar
 
 MANIFEST = "archlint.yaml"
 SCHEMA = "archlint.schema.json"
@@ -84,12 +90,6 @@ def command(
 
 def _live_manifest_text(folder: str, sources: tuple[str, ...], name: str | None, objective: str | None) -> str:
     """Read the deployment files in the folder, and return the text of a first live manifest for them."""
-    from archlint.editing.live_starter import live_starter
-    from archlint.importers import DEPLOYED
-    from archlint.importers.drafting.flows import SYSTEM_OBJECTIVE
-    from archlint.importers.importing import AUTO, SourceRequest, import_sources
-    from archlint.common.records import replace
-
     choice = replace(chosen_for([folder]), manifest_folder=os.path.realpath(folder))
     from_value = _from_value(folder, sources)
     requested = [SourceRequest(source, (folder,)) for source in sources or (AUTO,)]
@@ -111,8 +111,6 @@ def _live_manifest_text(folder: str, sources: tuple[str, ...], name: str | None,
 
 def _from_value(folder: str, sources: tuple[str, ...]) -> str | dict[str, object]:
     """Return the manifest's `from` value that is equivalent to the command line's sources and options."""
-    from archlint.files.boundary import root_of, why_outside
-
     options = click.get_current_context().params
     fields: dict[str, object] = dict.fromkeys(sources, os.curdir)
     if options["env"]:
@@ -133,8 +131,6 @@ def _write_copied_manifest(
     folder: str, target: str, sources: tuple[str, ...], empty: bool, name: str | None, objective: str | None
 ) -> int:
     """Write a manifest with values copied from the folder's files, or a starter. Return the exit code."""
-    from archlint.importers.importing import AUTO, SourceRequest, import_sources
-
     text = None
     if not empty:
         requested = [SourceRequest(source, (folder,)) for source in sources or (AUTO,)]
@@ -164,17 +160,11 @@ def _confirm_draft(imported: Imported) -> bool:
 
 def _starter(folder: str, name: str | None) -> str:
     """Return a valid, empty manifest with comments that say what to fill in."""
-    from archlint.files.starter import STARTER
-    from archlint.importers.drafting.names import as_name
-    from archlint.manifest.text.writing import scalar
-
     return STARTER.format(name=scalar(as_name(name or os.path.basename(os.path.abspath(folder))) or "my-system"))
 
 
 def _write_schema(folder: str) -> str:
     """Write the schema next to the manifest if it is missing, and return the comment that links an editor to it."""
-    from archlint.cli.schema import for_editors
-
     target = os.path.join(folder, SCHEMA)
     if not os.path.lexists(target):
         to_file(target, for_editors())

@@ -10,16 +10,25 @@ from collections.abc import Sequence
 from contextlib import suppress
 from importlib import import_module
 from typing import NoReturn
+lazy from traceback import walk_tb
 
 import click
+lazy from click.shell_completion import shell_complete
 
 from archlint.cli.debug_log import debug_log
 from archlint.cli.output import discard, is_closed_pipe, to_stderr
+from archlint.common.speedups.process import exit_at_once, without_garbage_collection
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
 from archlint.report.style import visible
-from archlint.common.speedups.process import exit_at_once, without_garbage_collection
-from archlint.version import VERSION
+from archlint.version import BUILT_IN, VERSION
+lazy from archlint.cli.crash import crash_report
+lazy from archlint.cli.dependencies import broken_dependency
+lazy from archlint.cli.help_groups import COMMAND_GROUPS, write_groups
+lazy from archlint.common.phrases import did_you_mean
+lazy from archlint.engine.registry.plugins import find_entry_points
+lazy from archlint.knowledge.errors import CatalogueError
+lazy from archlint.manifest.text.credentials import without_credentials
 
 COMMANDS: dict[str, tuple[str, str]] = {
     "check": ("archlint.cli.check", "Find what will break in a repository or manifest."),
@@ -71,16 +80,12 @@ class LazyGroup(click.Group):
         return super().resolve_command(ctx, args)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        from archlint.cli.help_groups import COMMAND_GROUPS, write_groups
-
         rows = {name: (name, summary) for name, (_, summary) in COMMANDS.items()}
         write_groups(formatter, rows, COMMAND_GROUPS, "Other commands")
 
 
 def _suggestion(name: str) -> str:
     """Return the end of the message for an unknown command: the closest command, or the list of all."""
-    from archlint.common.phrases import did_you_mean
-
     return did_you_mean(name, COMMANDS) or f"; expected one of {', '.join(COMMANDS)}"
 
 
@@ -88,9 +93,6 @@ def _show_version(context: click.Context, option: click.Parameter, is_requested:
     """Print the versions of archlint and its plugins, without importing any plugin, and exit."""
     if not is_requested or context.resilient_parsing:
         return
-    from archlint.engine.registry.plugins import find_entry_points
-    from archlint.version import BUILT_IN
-
     plugin_labels = dict.fromkeys(entry.label for entry in find_entry_points() if entry.distribution != BUILT_IN)
     for label in (f"archlint {VERSION}", *plugin_labels):
         click.echo(label)
@@ -137,10 +139,6 @@ def main(arguments: Sequence[str]) -> int:
             return _usage_error("error: the current folder no longer exists; change to one that does")
         if isinstance(error, OSError) and error.errno in _NO_SPACE:
             return _usage_error(f"error: cannot write the output: {error.strerror}")
-        from archlint.cli.crash import crash_report
-        from archlint.cli.dependencies import broken_dependency
-        from archlint.knowledge.errors import CatalogueError
-
         if isinstance(error, CatalogueError):  # files are read on first use, so any command can meet an invalid one
             return _report_usage_error(UsageError(str(error)), arguments)
         if message := broken_dependency(error):
@@ -155,8 +153,6 @@ def _report_usage_error(error: UsageError, arguments: Sequence[str]) -> int:
 
 def _redact_error(line: str, arguments: Sequence[str]) -> str:
     """Return an error line without credentials. The path in "error: auth: no such file" isn't a secret's key."""
-    from archlint.manifest.text.credentials import without_credentials
-
     labels = {f"error: {argument}: " for argument in arguments}
     return without_credentials(line, is_public=lambda name: line[: name.end()] in labels)
 
@@ -170,8 +166,6 @@ def _usage_error(*lines: str) -> int:
 
 def _is_from_echo(error: Exception) -> bool:
     """Return whether the error arose while click printed a text, such as the help."""
-    from traceback import walk_tb
-
     return any(frame.f_code is click.echo.__code__ for frame, _ in walk_tb(error.__traceback__))
 
 
@@ -187,8 +181,6 @@ def _is_folder_gone() -> bool:
 def _dispatch(arguments: Sequence[str]) -> int:
     """Run the command or the shell completion that is asked for, and return its exit code."""
     if instruction := os.environ.get(COMPLETION):
-        from click.shell_completion import shell_complete
-
         return shell_complete(group, {}, "archlint", COMPLETION, instruction)
     # Not through click's `main`, which turns a broken pipe into exit code 1 before a caller can see it.
     try:

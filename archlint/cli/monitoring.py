@@ -4,18 +4,24 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Any
+from datetime import UTC, datetime
+from typing import Any
+lazy import time
 
 import click
 
 from archlint.files.errors import UsageError
 from archlint.importers import PROMETHEUS
-
-if TYPE_CHECKING:
-    from archlint.importers.importing import SourceRequest
-    from archlint.prometheus.history import TimeSpan
-    from archlint.prometheus.run import Monitoring
-
+lazy from archlint.cli.settings import technologies_of
+lazy from archlint.engine.configuration.metrics import metrics_of
+lazy from archlint.engine.configuration.search import Configurations
+lazy from archlint.files.boundary import reject_link_out
+lazy from archlint.importers.importing import SourceRequest
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.manifest.units import UnitError, parse_duration
+lazy from archlint.prometheus.client import PASSWORD, TOKEN, Access, Client
+lazy from archlint.prometheus.history import DAY, HOUR, MINUTE, TimeSpan
+lazy from archlint.prometheus.run import Monitoring
 
 _FILE = click.Path(exists=True, dir_okay=False)
 _OPTIONS = {
@@ -62,13 +68,6 @@ def split_files_and_monitoring(
 
 def _monitoring_of_options(address: str, options: dict[str, Any], places: Sequence[str]) -> Monitoring:
     """Return the client and the settings for measuring with the Prometheus server at this address."""
-    from archlint.cli.settings import technologies_of
-    from archlint.engine.configuration.metrics import metrics_of
-    from archlint.engine.configuration.search import Configurations
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.prometheus.client import PASSWORD, TOKEN, Access, Client
-    from archlint.prometheus.run import Monitoring
-
     access = Access(
         address,
         _parse_seconds("--timeout", options["timeout"] or "30s", "1ms", _LONGEST_TIMEOUT),
@@ -84,8 +83,6 @@ def _monitoring_of_options(address: str, options: dict[str, Any], places: Sequen
 
 def _read_secret(file: str | None, variable: str) -> str | None:
     """Return the secret in the file or, without a file, in the environment variable; None if that is not set."""
-    from archlint.files.boundary import reject_link_out
-
     if file is None:
         return os.environ.get(variable, "").strip() or None
     reject_link_out(file)
@@ -102,8 +99,6 @@ def _read_secret(file: str | None, variable: str) -> str | None:
 
 def _parse_seconds(option: str, text: str, shortest: str, longest: str) -> float:
     """Return an option's duration in seconds. Raises UsageError unless it is between the two bounds."""
-    from archlint.manifest.units import UnitError, parse_duration
-
     try:
         if parse_duration(shortest) <= (seconds := float(parse_duration(text))) <= parse_duration(longest):
             return seconds
@@ -114,11 +109,6 @@ def _parse_seconds(option: str, text: str, shortest: str, longest: str) -> float
 
 def _window(length: str, until: str | None) -> TimeSpan:
     """Return the time span to measure. Its length is in whole minutes, or in whole hours beyond a day."""
-    import time
-    from datetime import UTC, datetime
-
-    from archlint.prometheus.history import DAY, HOUR, MINUTE, TimeSpan
-
     seconds = _parse_seconds("--window", length, "1m", _LONGEST_WINDOW)
     unit = HOUR if seconds > DAY else MINUTE
     end = int(time.time())

@@ -12,9 +12,9 @@ from typing import TextIO
 
 import click
 
+from archlint.common.records import replace
 from archlint.files.boundary import reject_link_out, repository_of
 from archlint.files.errors import UsageError
-from archlint.common.records import replace
 from archlint.report import RenderOptions
 from archlint.report.style import encode_text, visible, visible_in_json, visible_in_log, without_line_commands
 

@@ -6,12 +6,15 @@ import datetime
 import os
 from collections.abc import Callable
 from typing import Any, TypeVar
+lazy from glob import glob
 
 import click
 
-from archlint.files.errors import UsageError
 from archlint.common.records import dataclass
+from archlint.files.errors import UsageError
 from archlint.report import FORMATS
+lazy from archlint.files.discovery import is_manifest
+lazy from archlint.manifest.readings import day
 
 COLOR_CHOICES = ("auto", "always", "never")
 STANDARD_OUTPUT = "-"
@@ -63,10 +66,6 @@ def expand_pattern(path: str, reads_manifests: bool = True) -> list[str]:
     """Return the paths that a glob matches; for a command that reads manifests, only those and folders, if any."""
     if not _is_pattern(path):
         return [path]
-    from glob import glob
-
-    from archlint.files.discovery import is_manifest
-
     matches = sorted(glob(path, recursive=True))
     if not matches:
         raise UsageError(f"{path}: no matching file or folder")
@@ -86,8 +85,6 @@ def paths_argument(**settings: Any) -> Callable[[F], F]:
 
 def date_of(text: str) -> datetime.date:
     """Parse an option's date, written YYYY-MM-DD. Raises click.BadParameter."""
-    from archlint.manifest.readings import day
-
     try:
         return day(text)
     except ValueError as error:

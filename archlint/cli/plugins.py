@@ -7,6 +7,8 @@ import click
 from archlint.cli.parameters import format_option, output_option
 from archlint.cli.reports import put
 from archlint.engine import exit_codes
+lazy from archlint.engine.registration import load_registry
+lazy from archlint.report.pages.plugin_list import plugins_as_json, plugins_as_text
 
 
 @click.command("plugins")
@@ -17,9 +19,6 @@ def command(format: str, output: str | None) -> int:
 
     Exit codes: 0 all plugins loaded, 2 a plugin failed to load.
     """
-    from archlint.engine.registration import load_registry
-    from archlint.report.pages.plugin_list import plugins_as_json, plugins_as_text
-
     registry = load_registry()
     text = plugins_as_json(registry) if format == "json" else plugins_as_text(registry)
     put(text, output, json=format == "json")

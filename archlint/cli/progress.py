@@ -6,8 +6,11 @@ import os
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+lazy from shutil import get_terminal_size
+lazy from threading import Event, Thread
 
 from archlint.files.activity import Activity
+lazy from archlint.report.style import visible
 
 QUIET = 1.0
 """The delay before the first progress line, and between its updates."""
@@ -23,8 +26,6 @@ def progress(activity: str | Callable[[], str]) -> Iterator[None]:
     if not sys.stderr.isatty() or os.environ.get("TERM") == "dumb":
         yield
         return
-    from threading import Event, Thread
-
     done = Event()
     Activity.file = ""
     thread = Thread(target=_show_progress, args=(activity, done), daemon=True)
@@ -38,12 +39,8 @@ def progress(activity: str | Callable[[], str]) -> Iterator[None]:
 
 def _reading_line() -> str:
     """Return "reading FILE" for the file that is being read, or an empty text. A long path is cut at its start."""
-    # A line that wraps cannot be erased.
-    from shutil import get_terminal_size
-
-    from archlint.report.style import visible
-
     name = visible(Activity.file)
+    # A line that wraps cannot be erased.
     room = max(get_terminal_size().columns - _WIDTH_WITHOUT_PATH, 10)
     if not name:
         return ""
@@ -53,11 +50,8 @@ def _reading_line() -> str:
     return f"reading {name}"
 
 
-def _show_progress(activity: str | Callable[[], str], done: object) -> None:
+def _show_progress(activity: str | Callable[[], str], done: Event) -> None:
     """Rewrite the progress line every second until `done` is set, then erase it."""
-    from threading import Event
-
-    assert isinstance(done, Event)
     seconds = 0
     while not done.wait(QUIET):
         seconds += 1

@@ -8,7 +8,7 @@ import re
 import shlex
 import sys
 from collections.abc import Callable, Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -26,17 +26,21 @@ from archlint.cli.sources import (
     with_sources,
     without_manifest,
 )
+from archlint.common.records import replace
 from archlint.engine import exit_codes
 from archlint.engine.configuration.keys import FAIL_LEVELS
 from archlint.files.boundary import reject_link_out
 from archlint.files.errors import NoManifestError, UsageError
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Fault, Report
-    from archlint.engine.loading import LoadedWorkspace
-    from archlint.engine.request import Request
-    from archlint.plugin import Severity
+lazy from archlint.analysis.zero_values import impossible_zeros
+lazy from archlint.engine.findings.places import route_of
+lazy from archlint.engine.findings.results import Fault, Report
+lazy from archlint.engine.loading import LoadedWorkspace, load_workspace
+lazy from archlint.engine.request import Request
+lazy from archlint.files.discovery import READ_AT_MOST
+lazy from archlint.plugin import Severity
+lazy from archlint.report import RenderOptions, render
+lazy from archlint.report.footer import fault_line, other_system_lines
+lazy from archlint.report.style import visible
 
 STANDARD_INPUT = "-"
 _NAME = re.compile(r"\w[\w.:/-]*(?<!\.yaml)(?<!\.yml)(?<!\.json)(?<!/)")
@@ -104,12 +108,8 @@ def answer_exit_code(
 
     `faults` are the checks that failed while the answer was computed.
     """
-    from archlint.plugin import Severity
-
     report = replace(report, faults=tuple(dict.fromkeys((*report.faults, *faults))))
     if report.faults:
-        from archlint.report.footer import fault_line
-
         for fault in report.faults:
             to_stderr(fault_line(fault))
         return exit_codes.exit_code(report)
@@ -129,9 +129,6 @@ def query_options[F: Callable[..., Any]](function: F) -> F:
 
 def request_of(context: click.Context) -> Request:
     """Build the engine's request from the command line and the configuration."""
-    from archlint.engine.request import Request
-    from archlint.files.discovery import READ_AT_MOST
-
     options = context.params
     _reject_name_as_path(context)
     settings = RunSettings(context)
@@ -173,10 +170,6 @@ def open_workspace(
 
     The exit code is then 1, or 2 if nothing of a system could be read.
     """
-    from archlint.engine.loading import load_workspace
-    from archlint.report.footer import other_system_lines
-    from archlint.report.style import visible
-
     try:
         request = request or request_of(context)
         with progress("reading"):
@@ -184,8 +177,6 @@ def open_workspace(
     except NoManifestError as error:
         raise without_manifest(error) from error
     if workspace.mistakes.findings:
-        from archlint.report import RenderOptions, render
-
         to_stderr(render(workspace.mistakes, "text", RenderOptions()))
         raise click.exceptions.Exit(exit_codes.USAGE if workspace.mistakes.gaps else exit_codes.FINDINGS)
     print_gaps(workspace.mistakes)
@@ -198,9 +189,6 @@ def open_workspace(
 
 def _zero_value_warnings(workspace: LoadedWorkspace) -> Iterator[str]:
     """Yield a warning for each 0 that nothing can work with, because no analysis of that system can be trusted."""
-    from archlint.analysis.zero_values import impossible_zeros
-    from archlint.engine.findings.places import route_of
-
     for system in workspace.analyses.own_systems:
         for element, field in impossible_zeros(system):
             yield f"warning: `{route_of(element, field)}` is 0, which handles no work, so these results may be wrong"

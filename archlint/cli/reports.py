@@ -12,6 +12,9 @@ import click
 from archlint.cli.output import delete_old_report, options_for_terminal, to_file, to_stdout
 from archlint.cli.parameters import STANDARD_OUTPUT, Output, output_of, parse_output_file
 from archlint.report import RenderOptions
+lazy from archlint.cli.overwrite_guard.inputs import is_input, reject_inputs
+lazy from archlint.cli.overwrite_guard.old_reports import reject_other_file
+lazy from archlint.report.analysis.encoding import as_json
 
 
 class ReportingCommand(click.Command):
@@ -31,8 +34,6 @@ class ReportingCommand(click.Command):
 
     def _delete_named_reports(self, arguments: list[str]) -> None:
         """Delete the report files that the arguments name, even if the arguments are otherwise wrong."""
-        from archlint.cli.overwrite_guard.inputs import is_input
-
         lenient = click.Context(self, resilient_parsing=True, ignore_unknown_options=True, allow_extra_args=True)
         options, _, _ = self.make_parser(lenient).parse_args(arguments)
         outputs = options.get("outputs") or options.get("output")
@@ -51,8 +52,6 @@ class ReportingCommand(click.Command):
 def put(text: str, output: str | None, *, json: bool = False) -> None:
     """Write a report to the file of --output, or to standard output."""
     if output is not None:
-        from archlint.cli.overwrite_guard.inputs import reject_inputs
-
         reject_inputs([output], click.get_current_context())
         to_file(output, text)
     else:
@@ -61,8 +60,6 @@ def put(text: str, output: str | None, *, json: bool = False) -> None:
 
 def put_answer[T](context: click.Context, kind: str, answer: T, as_text: Callable[[T, RenderOptions], str]) -> None:
     """Write the result of an analysis command as JSON, or as text with the same colour and width rules as `check`."""
-    from archlint.report.analysis.encoding import as_json
-
     output = context.params["output"]
     color = context.params["color"]
     if context.params["format"] == "json":
@@ -80,9 +77,6 @@ def delete_old(files: Sequence[str], context: click.Context, configured: Mapping
     has the format of each file that a configuration names.
     """
     if files:
-        from archlint.cli.overwrite_guard.inputs import reject_inputs
-        from archlint.cli.overwrite_guard.old_reports import reject_other_file
-
         reject_inputs(files, context)
         for file in files:
             if configured and file in configured:

@@ -10,6 +10,8 @@ import archlint.schemas
 from archlint.cli.parameters import output_option
 from archlint.cli.reports import put
 from archlint.files.errors import UsageError
+lazy from archlint.cli.topics import known_catalogue
+lazy from archlint.report.pages.editor_schema import editor_schema
 
 KINDS = ("manifest", "config", "rules", "report", "answers", "technology", "prices", "requirements")
 DRAFTS = ("2020-12", "7")
@@ -30,9 +32,6 @@ def command(kind: str, draft: str, output: str | None) -> None:
 
 def for_editors() -> str:
     """Return the manifest's schema for editors, which also lists the technologies of the configuration."""
-    from archlint.cli.topics import known_catalogue
-    from archlint.report.pages.editor_schema import editor_schema
-
     return editor_schema(known_catalogue().slugs())
 
 

@@ -6,26 +6,31 @@ import json
 import os
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 from click.core import ParameterSource
 
 from archlint.cli.parameters import STANDARD_OUTPUT, Output, output_of
+from archlint.common.records import dataclass
 from archlint.engine.configuration.search import Configuration, Configurations, ConfiguredValue, exclusion
-from archlint.files.discovery import shown_path
+from archlint.files.discovery import repository_root, searched_paths, shown_path
 from archlint.files.errors import UsageError
 from archlint.files.hook import is_hook
 from archlint.files.tree import DISK, Tree
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report
-    from archlint.files.gitignore import Rules
-    from archlint.files.revision import Revision
-    from archlint.knowledge.metrics.mapping import MetricMapping
-    from archlint.system.elements import System
-
+lazy from archlint.cli.output import show_notes
+lazy from archlint.engine.configuration.keys import KEYS
+lazy from archlint.engine.configuration.metrics import metrics_of
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.engine.registry.selection import split_selectors
+lazy from archlint.files.belonging import tracked_tree
+lazy from archlint.files.boundary import reject_link_out, why_outside
+lazy from archlint.files.gitignore import Rules
+lazy from archlint.files.revision import Revision, revision_of
+lazy from archlint.gate.snapshots.configurations import ChangeConfigurations
+lazy from archlint.knowledge.metrics.mapping import MetricMapping
+lazy from archlint.queries.monitoring.series import unused_names
+lazy from archlint.system.elements import System
 
 COMMAND_LINE = "command line"
 DEFAULT = "default"
@@ -142,8 +147,6 @@ class RunSettings:
         options = self.given("block")
         if options is None:
             return self._verdict_config.texts("block") or self._context.params.get("block", ())
-        from archlint.engine.registry.selection import split_selectors
-
         # An unset variable in a CI script must not switch the gate off, or make it stricter.
         if selectors := split_selectors(options):
             return selectors
@@ -188,10 +191,6 @@ class RunSettings:
 
     def metrics(self, systems: Collection[System]) -> MetricMapping:
         """Return the configured mapping of metrics, and print a note for each name that fits none of the systems."""
-        from archlint.cli.output import show_notes
-        from archlint.engine.configuration.metrics import metrics_of
-        from archlint.queries.monitoring.series import unused_names
-
         mapping = metrics_of(self._current_config)
         show_notes(unused_names(mapping, systems))
         return mapping
@@ -239,8 +238,6 @@ class RunSettings:
 
     def shown(self) -> Iterator[tuple[str, Any, str]]:
         """Yield each key of the run with its value and the value's origin, for --show-settings."""
-        from archlint.engine.configuration.keys import KEYS
-
         run_keys = [key.name for key in KEYS if key.of == "run"]
         for key in run_keys:
             parameter = "outputs" if key == "output" else key.replace("-", "_")
@@ -259,8 +256,6 @@ def tree_of_hook() -> Tree:
     """Return the files that pre-commit is checking when run as a hook, and otherwise those on disk."""
     if not is_hook(os.environ):
         return DISK
-    from archlint.files.belonging import tracked_tree
-
     return tracked_tree(os.environ)
 
 
@@ -272,8 +267,6 @@ def configurations_for(
     isolated = bool(options.get("isolated"))
     if revision is None:
         return Configurations(config_file, isolated, places)
-    from archlint.gate.snapshots.configurations import ChangeConfigurations
-
     return ChangeConfigurations(config_file, isolated, places, revision, options.get("rules") or ())
 
 
@@ -282,8 +275,6 @@ def _split_by_repository(options: Mapping[str, Any]) -> tuple[tuple[str, ...], t
 
     That repository is the current one if it contains any of the paths, and otherwise the first path's.
     """
-    from archlint.files.discovery import repository_root
-
     paths = tuple(options.get("paths") or ())
     if options.get("new_since") is None or options.get("source") is not None or not all(map(os.path.exists, paths)):
         return paths, ()
@@ -295,8 +286,6 @@ def _split_by_repository(options: Mapping[str, Any]) -> tuple[tuple[str, ...], t
 
 def _searched_paths(options: Mapping[str, Any]) -> list[str]:
     """Return the paths that the run reads, according to the command's options."""
-    from archlint.files.discovery import searched_paths
-
     return searched_paths(options.get("paths", ()), options.get("stdin_filename"))
 
 
@@ -304,8 +293,6 @@ def _revision(options: Mapping[str, Any]) -> Revision | None:
     """Return the git revision of --new-since, or None."""
     if options.get("new_since") is None:
         return None
-    from archlint.files.revision import revision_of
-
     return revision_of(options["new_since"], _searched_paths(options))
 
 
@@ -363,8 +350,6 @@ def _configured_folder(stated: ConfiguredValue, text: str, *below: int) -> Path:
 
 def _reject_outside(stated: ConfiguredValue, file: Path, *below: int) -> None:
     """Raise an error if a link in a configured folder leads out of the repository."""
-    from archlint.files.boundary import reject_link_out, why_outside
-
     root = stated.file.root
     reason = None if root is None else why_outside(str(file), root)
     if reason is not None:

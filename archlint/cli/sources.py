@@ -6,26 +6,32 @@ import datetime
 import os
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
 from archlint.cli.output import to_stderr
+from archlint.common.records import replace
 from archlint.engine import exit_codes
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.paths import with_slashes
 from archlint.files.tree import DISK, Tree
-from archlint.common.records import replace
 from archlint.report.style import visible
-
-if TYPE_CHECKING:
-    from archlint.editing.questions import Question
-    from archlint.engine.findings.results import Report
-    from archlint.engine.session import Request
-    from archlint.files.revision import Revision
-    from archlint.importers.importing import Imported, SourceRequest
-    from archlint.importers.selection.record import Choice
-
+lazy from archlint.cli.hints import hints
+lazy from archlint.cli.settings import configurations_for
+lazy from archlint.editing.questions import Question, ask, check_draft, first_questions, with_gaps_accepted
+lazy from archlint.engine.configuration.search import Configurations
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.engine.live.choice import configured_choice
+lazy from archlint.engine.request import FromFiles, Request, with_files
+lazy from archlint.files.boundary import reject_link_out
+lazy from archlint.files.revision import Revision
+lazy from archlint.importers import PROMETHEUS
+lazy from archlint.importers.importing import Imported, SourceRequest
+lazy from archlint.importers.selection.record import Choice
+lazy from archlint.manifest.units import UnitError, parse_fraction
+lazy from archlint.queries.drafted import ignored_in_files
+lazy from archlint.report.inventory import full_lines, what_was_not_read
 
 STANDARD_INPUT = "-"
 
@@ -71,10 +77,6 @@ def chosen_for(paths: Sequence[str], revision: Revision | None = None, configure
     With a revision, this uses the configuration that applies to the change. It is that of the absolute folder
     `configured_in`, or else of the current one.
     """
-    from archlint.cli.settings import configurations_for
-    from archlint.engine.live.choice import configured_choice
-    from archlint.files.boundary import reject_link_out
-
     options = click.get_current_context().params
     environment = _chosen_environment()
     for path in (*options["values"], *options["var_file"], *options["charts"]):
@@ -105,8 +107,6 @@ def _parse_objective(text: str | None) -> str | None:
     """Return --objective as a manifest writes it, with `%`. Raises UsageError unless it is below 100%."""
     if text is None:
         return None
-    from archlint.manifest.units import UnitError, parse_fraction
-
     percentage = text if text.endswith("%") else f"{text}%"
     try:
         if parse_fraction(percentage) < 1:
@@ -118,8 +118,6 @@ def _parse_objective(text: str | None) -> str | None:
 
 def without_manifest(error: NoManifestError) -> click.exceptions.Exit:
     """Print that there is no manifest and which commands to try, and return the exit for wrong usage."""
-    from archlint.cli.hints import hints
-
     to_stderr("\n".join([*error.lines, *hints(Path(error.places[0]))]))
     return click.exceptions.Exit(exit_codes.USAGE)
 
@@ -136,9 +134,6 @@ def objective_for(objective: str | None, source: str | None) -> str | None:
 
 def requested_sources(source: str | None, paths: tuple[str, ...], further: tuple[str, ...]) -> list[SourceRequest]:
     """Return the sources of a command line: the first with its paths, and each `--with SOURCE=PATH`."""
-    from archlint.importers import PROMETHEUS
-    from archlint.importers.importing import SourceRequest
-
     if source is None:
         raise UsageError("--with requires --from SOURCE")
     sources = [SourceRequest(source, paths)]
@@ -165,8 +160,6 @@ def print_import_notes(imported: Imported) -> None:
 
 def print_inventory(imported: Imported) -> None:
     """Print which environment was read, and what was not read, to standard error."""
-    from archlint.report.inventory import what_was_not_read
-
     if imported.inventory:
         for line in what_was_not_read(imported.inventory):
             to_stderr(line)
@@ -174,10 +167,6 @@ def print_inventory(imported: Imported) -> None:
 
 def drafted_text(imported: Imported) -> str:
     """Return the text of a draft, with the most useful questions in its heading."""
-    from archlint.editing.questions import check_draft, first_questions, with_gaps_accepted
-    from archlint.queries.drafted import ignored_in_files
-    from archlint.report.inventory import full_lines
-
     inventory = full_lines(imported.inventory) if imported.inventory else []
     if not imported.components:
         return imported.text((), inventory)
@@ -194,8 +183,6 @@ def drafted_text(imported: Imported) -> str:
 
 def questions_about(imported: Imported) -> tuple[Question, ...]:
     """Return the questions about the fields that a draft does not set."""
-    from archlint.editing.questions import ask
-
     return ask(imported.text(), "draft", datetime.date(2000, 1, 1)) if imported.components else ()
 
 
@@ -212,8 +199,6 @@ def with_sources(
     """
     if source is None and not further:
         return with_environment(request)
-    from archlint.engine.request import FromFiles, with_files
-
     if request.workspace:
         raise UsageError("--workspace only applies to manifests and can't be used with --from")
     if request.other_paths:
@@ -238,8 +223,6 @@ def print_gaps(report: Report) -> None:
     """Print the files that the analysis couldn't read. Raises UsageError if a whole system is missing."""
     print_source_errors(report)
     if report.inventory is not None and (report.gaps or report.inventory.of("unread")):
-        from archlint.report.inventory import what_was_not_read
-
         for line in what_was_not_read(report.inventory):
             to_stderr(line)
     if report.gaps:
@@ -248,9 +231,6 @@ def print_gaps(report: Report) -> None:
 
 def live_request(manifest: str, tree: Tree = DISK) -> Request:
     """Return the request that joins one manifest with its deployment files, for `drift` and `import --into`."""
-    from archlint.engine.configuration.search import Configurations
-    from archlint.engine.request import Request
-
     configurations = Configurations(os.environ.get("ARCHLINT_CONFIG"), places=[manifest], files=tree)
     exclude = configurations.of_run().exclusion()
     return Request(datetime.date.today(), configurations=configurations, exclude=exclude, tree=tree)

@@ -3,24 +3,38 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
-from archlint.files.errors import UsageError
-from archlint.files.shell import shell_words
 from archlint.common.phrases import closest_name
 from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.registry.registry import Registry
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.report.pages.explanation import Explanation
+from archlint.files.errors import UsageError
+from archlint.files.shell import shell_words
+lazy from archlint.cli.settings import nearest, technologies_of
+lazy from archlint.engine.registry.registry import MANIFEST_ERRORS, Registry
+lazy from archlint.knowledge.blocks.block import LAYERS
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.guides.reading import GUIDES, guide, recipe, recipes
+lazy from archlint.knowledge.incidents import incidents, unseen_incidents
+lazy from archlint.knowledge.problems.building import problem, problems
+lazy from archlint.knowledge.synonyms import synonyms
+lazy from archlint.knowledge.terms import find_term, is_spelling_of, terms
+lazy from archlint.report.pages.block_page import explanation_of_block
+lazy from archlint.report.pages.explanation import Explanation, explanation_of, explanation_of_error
+lazy from archlint.report.pages.field_page import explanation_of_field
+lazy from archlint.report.pages.field_search import field_at, fields_named, no_such_field
+lazy from archlint.report.pages.fields import manifest_fields
+lazy from archlint.report.pages.guide_page import explanation_of_guide
+lazy from archlint.report.pages.incident_page import explanation_of_incident
+lazy from archlint.report.pages.law_page import explanation_of_law
+lazy from archlint.report.pages.problem_page import explanation_of_problem
+lazy from archlint.report.pages.suppression_page import TOPICS, explanation_of_accepting
+lazy from archlint.report.pages.symptoms import explanation_of_symptom
+lazy from archlint.report.pages.synonym_page import explanation_of_synonym, field_of_synonym
+lazy from archlint.report.pages.technology_page import explanation_of_limit, explanation_of_technology
+lazy from archlint.report.pages.term_page import explanation_of_term
 
 
 def known_catalogue() -> Catalogue:
     """Return the built-in knowledge, with the technologies of the configuration added."""
-    from archlint.cli.settings import nearest, technologies_of
-    from archlint.knowledge.catalogue import Catalogue
-
     return Catalogue(technologies_of(nearest()))
 
 
@@ -65,18 +79,12 @@ def _term_page(topic: str, other: Explanation | None, registry: Registry) -> Exp
     if other is not None and other.kind not in ("guide", "field", "symptom"):
         return None
 
-    from archlint.knowledge.terms import find_term
-    from archlint.report.pages.term_page import explanation_of_term
-
     term = find_term(topic)
     return None if term is None else explanation_of_term(term, registry.checks, other)
 
 
 def _respelled_page(topic: str, catalogue: Catalogue, registry: Registry) -> Explanation | None:
     """Return the page whose name differs from the topic only in separators, quotes or a plural, or None."""
-    from archlint.knowledge.synonyms import synonyms
-    from archlint.knowledge.terms import is_spelling_of
-
     for name in (*_topic_names(catalogue, registry), *synonyms()):
         if is_spelling_of(topic, name):
             return _check_page(name, registry) or _guide_page(name) or _named_page(name, catalogue, registry)
@@ -88,10 +96,6 @@ def _with_namesakes(page: Explanation, topic: str) -> Explanation:
 
     `bulkhead` is a building block and a field; `pgbouncer` is a technology and has a recipe.
     """
-    from archlint.knowledge.guides.reading import recipe
-    from archlint.report.pages.field_search import field_at
-    from archlint.report.pages.synonym_page import field_of_synonym
-
     field = None if page.kind == "field" else field_at(topic)
     same_recipe = recipe(topic)
     namesakes = {"as a field": field and field.route, "in a manifest": same_recipe and same_recipe.topic}
@@ -103,49 +107,33 @@ def _with_namesakes(page: Explanation, topic: str) -> Explanation:
 
 
 def _guide_page(topic: str) -> Explanation | None:
-    from archlint.knowledge.guides.reading import guide
-    from archlint.report.pages.guide_page import explanation_of_guide
-
     topic_guide = guide(topic)
     return None if topic_guide is None else explanation_of_guide(topic_guide)
 
 
 def _recipe_page(topic: str) -> Explanation | None:
-    from archlint.knowledge.guides.reading import recipe
-    from archlint.report.pages.guide_page import explanation_of_guide
-
     topic_recipe = recipe(topic)
     return None if topic_recipe is None else explanation_of_guide(topic_recipe)
 
 
 def _incident_page(topic: str, registry: Registry) -> Explanation | None:
-    from archlint.knowledge.incidents import incidents, unseen_incidents
-    from archlint.report.pages.incident_page import explanation_of_incident
-
     all_incidents = (*incidents(), *unseen_incidents())
     match = next((incident for incident in all_incidents if incident.id == topic.lower()), None)
     return None if match is None else explanation_of_incident(match, registry.find(match.code))
 
 
 def _problem_page(topic: str, registry: Registry) -> Explanation | None:
-    from archlint.knowledge.problems.building import problem
-    from archlint.report.pages.problem_page import explanation_of_problem
-
     match = problem(topic)
     return None if match is None else explanation_of_problem(match, registry.checks)
 
 
 def _accepting_page(topic: str) -> Explanation | None:
     """Return the page on how to accept a finding, for topics such as `ignore` and `waiver`; else None."""
-    from archlint.report.pages.suppression_page import TOPICS, explanation_of_accepting
-
     return explanation_of_accepting() if topic.lower() in TOPICS else None
 
 
 def _symptom_page(topic: str, catalogue: Catalogue, registry: Registry) -> Explanation | None:
     """Return the page of problems, limits and checks that match the text of an error, or None."""
-    from archlint.report.pages.symptoms import explanation_of_symptom
-
     return explanation_of_symptom(topic.strip(), catalogue, registry.checks)
 
 
@@ -159,11 +147,6 @@ def unknown_technology(name: str, catalogue: Catalogue) -> str:
 
 def _check_page(topic: str, registry: Registry) -> Explanation | None:
     """Return the page of the check, rule or manifest error that a code or name means, or None."""
-    from archlint.engine.registry.registry import MANIFEST_ERRORS
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.knowledge.incidents import incidents
-    from archlint.report.pages.explanation import explanation_of, explanation_of_error
-
     name, slash, rule = topic.lower().partition("/")
     for key in (name.upper(), name):
         if (check := registry.find(key)) and (not slash or rule in check.rules):
@@ -176,16 +159,12 @@ def _check_page(topic: str, registry: Registry) -> Explanation | None:
 
 
 def _law_page(topic: str, catalogue: Catalogue, registry: Registry) -> Explanation | None:
-    from archlint.report.pages.law_page import explanation_of_law
-
     law = catalogue.law(topic)
     return None if law is None else explanation_of_law(law, registry.checks)
 
 
 def _limit_page(topic: str, catalogue: Catalogue) -> Explanation | None:
     """Return the page of the limit that `technology/limit` names, or None."""
-    from archlint.report.pages.technology_page import explanation_of_limit
-
     name, slash, limit_id = topic.lower().partition("/")
     technology = catalogue.technology(name) if slash else None
     limits = technology.limits_named(limit_id) if technology else ()
@@ -193,15 +172,12 @@ def _limit_page(topic: str, catalogue: Catalogue) -> Explanation | None:
 
 
 def _technology_page(topic: str, catalogue: Catalogue) -> Explanation | None:
-    from archlint.report.pages.technology_page import explanation_of_technology
-
     technology = catalogue.technology(topic)
     return None if technology is None else explanation_of_technology(technology)
 
 
 def _block_page(topic: str, catalogue: Catalogue, registry: Registry) -> Explanation | None:
     """Return the page of the capability, primitive or pattern that the topic names, or None."""
-    from archlint.report.pages.block_page import explanation_of_block
 
     def block_label(block_id: str) -> str:
         named_block = catalogue.block(block_id)
@@ -217,9 +193,6 @@ def _block_page(topic: str, catalogue: Catalogue, registry: Registry) -> Explana
 
 def _field_page(topic: str, registry: Registry, exact: bool = False) -> Explanation | None:
     """Return the page of the manifest field that the topic names, or None. `exact` allows only the field's key."""
-    from archlint.report.pages.field_page import explanation_of_field
-    from archlint.report.pages.field_search import fields_named
-
     fields = fields_named(topic)
     if not fields or (exact and fields[0].key != topic):
         return None
@@ -228,15 +201,11 @@ def _field_page(topic: str, registry: Registry, exact: bool = False) -> Explanat
 
 def _synonym_page(topic: str, registry: Registry) -> Explanation | None:
     """Return the page for a common term that has another name in manifests, or None."""
-    from archlint.report.pages.synonym_page import explanation_of_synonym
-
     return explanation_of_synonym(topic, registry.checks)
 
 
 def _unknown_topic_message(topic: str, catalogue: Catalogue, registry: Registry) -> str:
     """Return the message for an unknown topic, with the closest topic if there is one."""
-
-    from archlint.report.pages.field_search import no_such_field
 
     lowered = topic.lower()
     names = {name.lower(): name for name in _topic_names(catalogue, registry)}
@@ -263,14 +232,6 @@ def _unknown_topic_message(topic: str, catalogue: Catalogue, registry: Registry)
 
 def _topic_names(catalogue: Catalogue, registry: Registry) -> Iterator[str]:
     """Yield the names and aliases of all topics."""
-    from archlint.engine.registry.registry import MANIFEST_ERRORS
-    from archlint.knowledge.blocks.block import LAYERS
-    from archlint.knowledge.guides.reading import GUIDES, recipes
-    from archlint.knowledge.problems.building import problems
-    from archlint.knowledge.terms import terms
-    from archlint.report.pages.fields import manifest_fields
-    from archlint.report.pages.suppression_page import TOPICS
-
     topics: Iterable[tuple[str, ...]] = (
         *((check.code, check.name) for check in registry.checks),
         *((error.code, error.name) for error in MANIFEST_ERRORS.values()),

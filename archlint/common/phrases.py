@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Sequence
 from itertools import takewhile
 from operator import eq
+lazy from difflib import get_close_matches
 
 _CLOSING_PUNCTUATION = r"""[.,;:?)'"`]+(?:\s|$)"""
 
@@ -95,8 +96,6 @@ def as_sentence(clause: str) -> str:
 
 def closest_name(word: str, known: Iterable[str], similarity: float = 0.6) -> str | None:
     """Return the known name that is most like `word`, or None if none is similar enough."""
-    from difflib import get_close_matches  # only for a suggestion: its import is slow
-
     matches = get_close_matches(word, known, n=1, cutoff=similarity)
     return matches[0] if matches else None
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from archlint.analysis.duplicates.causes import Hedge, Restart, Retry
 from archlint.analysis.duplicates.redelivery import redelivering_technology
 from archlint.analysis.duplicates.resending import resend_of
-from archlint.manifest.absent import NotApplicable
 from archlint.common.records import NamedTuple
+from archlint.manifest.absent import NotApplicable
 from archlint.system.elements import Call, Topic
 
 

@@ -11,8 +11,8 @@ from archlint.analysis.formulas.queueing import MMc, _check_count, _check_share,
 from archlint.analysis.formulas.scalability import Fit, Usl, _checked_instances
 from archlint.analysis.formulas.tail import LatencyTerm, share_quantile
 from archlint.analysis.formulas.windows import Failing, chance_kept
-from archlint.compat.queueing import _bisect, _mean_wait, wait_exceeds
 from archlint.common.records import dataclass
+from archlint.compat.queueing import _bisect, _mean_wait, wait_exceeds
 
 
 def mg1_mean_wait(arrival_rate: float, service_time: float, squared_variation: float) -> float:

@@ -14,9 +14,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from archlint.common.records import replace
 from archlint.fix import Alternative, FieldEdit, Fix
 from archlint.plugin import Caller, Clear, Consume, Element, Finding, Service, quantity, stated
-from archlint.common.records import replace
 
 _NUMBER = r"\d+(?:,\d{3})*(?:\.\d+)?[A-Za-z%]*(?:/s)?"
 _ALTERNATIVE = re.compile(r"(?<=\.) Or |(?<!\.), or ")

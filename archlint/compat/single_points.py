@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.common import phrases
 from archlint.analysis.availability.cuts import SinglePoint
 from archlint.checks.laws.failures.single_points.phrases import NAMED, name_hits
+from archlint.common import phrases
 
 
 def listed(names: Sequence[str], most: int = NAMED) -> str:

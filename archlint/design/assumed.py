@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from archlint.common.records import NamedTuple
 from archlint.manifest.origins import ESTIMATED, ORIGINS, place_of_origin
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at
-from archlint.common.records import NamedTuple
 
 
 class Assumed(NamedTuple):

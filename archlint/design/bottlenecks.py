@@ -6,12 +6,12 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.losses import domains_in_use
 from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.cascades.transitions import fullest_after
+from archlint.common.records import dataclass
 from archlint.engine.request import Request
 from archlint.queries.bottlenecks import RESOURCES
 from archlint.queries.bottlenecks.all_limits import all_limits
 from archlint.queries.bottlenecks.capacity_limit import LimitBuilder
 from archlint.queries.bottlenecks.sweep import Sweep
-from archlint.common.records import dataclass
 
 MULTIPLES = (10.0, 1e4)
 """The multiples of the peak up to which a bottleneck is searched, in turn. The smallest machine may be nearly idle."""

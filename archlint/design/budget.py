@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from archlint.common.time_units import MONTH
 from archlint.design.plan import Plan
 from archlint.design.quantities import money
-from archlint.common.time_units import MONTH
 
 LOG_LINE = 500
 """Bytes that are assumed to be logged for each request."""

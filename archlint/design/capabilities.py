@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from archlint.common.phrases import counted
 from archlint.design.plan import LAG, Plan
 from archlint.design.quantities import written
 from archlint.design.storage import INDEX_LAG, TTL, search_latency
 from archlint.design.workload import FRESH_NEEDS, QUEUE_NEEDS, STRONG_NEEDS
-from archlint.common.phrases import counted
 
 MEANS: Mapping[str, str] = {
     "LinearizableWrite": "leader serves reads and writes",

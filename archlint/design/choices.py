@@ -6,12 +6,12 @@ import itertools
 import math
 from collections.abc import Iterator
 
+from archlint.common.phrases import counted
+from archlint.common.records import dataclass
 from archlint.design.clouds import CLOUDS, MEMORYDB, RDS_CLUSTER, Broker, Store
 from archlint.design.requirements import Requirements
 from archlint.design.workload import Workload
 from archlint.knowledge.planning.places import region_of, zones_in
-from archlint.common.phrases import counted
-from archlint.common.records import dataclass
 
 MAX_FUNCTIONS_RATE = 300.0
 """Requests a second up to which functions are tried."""

@@ -7,11 +7,11 @@ from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from functools import reduce
 
+from archlint.common.phrases import counted
+from archlint.common.records import dataclass, replace
 from archlint.design.quantities import exact, exact_share, money, rounded_duration, rounded_up, written, written_share
 from archlint.design.requirements import Requirements
 from archlint.design.search import Search
-from archlint.common.phrases import counted
-from archlint.common.records import dataclass, replace
 
 Searching = Callable[[Requirements], Search]
 

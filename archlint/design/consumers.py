@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.design.sizing import FleetSize, ceil_to_multiple, count_to_survive_loss
 from archlint.common.records import dataclass
+from archlint.design.sizing import FleetSize, ceil_to_multiple, count_to_survive_loss
 
 CATCHING_UP = 1.5
 """Consumers are this many times faster than messages arrive, so that they catch up after an outage."""

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator
 from functools import cache, cached_property
 
 from archlint.analysis.analyses import Analyses
+from archlint.common.records import dataclass
 from archlint.design.drafting.fields import Fields
 from archlint.design.quantities import exact_share
 from archlint.engine.registration import load_registry
@@ -18,7 +19,6 @@ from archlint.engine.running.subsumption import without_subsumed
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
 from archlint.plugin import INFO, Cache, Check, Datastore, Element, Topic
-from archlint.common.records import dataclass
 from archlint.system.elements import given
 
 KEY_CHECKS = ("LAW080", "LIM001", "LIM002", "LIM003", "LIM004", "LIM005", "LIM160", "LIM170")

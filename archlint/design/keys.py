@@ -6,6 +6,8 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Literal
 
+from archlint.common.phrases import closest_name, did_you_mean
+from archlint.common.records import dataclass
 from archlint.design.clouds import CLOUDS
 from archlint.knowledge.blocks.names import CAPABILITIES
 from archlint.knowledge.planning.places import known_regions, region_of
@@ -14,8 +16,6 @@ from archlint.manifest.readings import quantity
 from archlint.manifest.text import typos
 from archlint.manifest.text.problems import Path, Problem
 from archlint.manifest.units import Dimension, Worst, example, parse_quantity, pattern
-from archlint.common.phrases import closest_name, did_you_mean
-from archlint.common.records import dataclass
 
 Kind = Dimension | Literal["word", "words", "flag", "externals"]
 

@@ -11,8 +11,8 @@ from collections.abc import Sequence
 from functools import lru_cache
 
 from archlint.analysis.formulas.queueing import MMc
-from archlint.knowledge.planning.latency import Latency
 from archlint.common.records import NamedTuple
+from archlint.knowledge.planning.latency import Latency
 
 MAX_QUERIES = 500
 """The most calls in sequence whose latency can be computed: above it, the terms are too small for a float."""

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Literal
 
+from archlint.common.records import dataclass
 from archlint.design.offers import Offers
 from archlint.design.quantities import written
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.availability.domains import Domain
+from archlint.common.time_units import YEAR
 from archlint.design.quantities import exact, rounded_duration, written
 from archlint.design.scoring import Miss, misses_from_analysis, misses_without_analysis
 from archlint.design.search import ScoredPlan, Search
 from archlint.design.workload import objective_of
-from archlint.common.time_units import YEAR
 
 MAX_MISS_RATIO = 1.5
 """A multiple of the allowed downtime or latency. Published failure rates and latencies differ by more than this."""

@@ -7,6 +7,8 @@ from bisect import bisect_left
 from collections.abc import Iterator
 from functools import cache
 
+from archlint.common.records import dataclass, replace
+from archlint.common.time_units import MONTH
 from archlint.design.choices import Choice, RegionLayout
 from archlint.design.clouds import Cloud
 from archlint.design.consumers import CATCHING_UP, ConsumerGroup
@@ -29,8 +31,6 @@ from archlint.design.storage import (
 from archlint.design.workload import Workload
 from archlint.knowledge.planning.latency import Latency
 from archlint.knowledge.planning.regions import factor_of
-from archlint.common.records import dataclass, replace
-from archlint.common.time_units import MONTH
 
 QUERIES_STAFF, REGION_STAFF, CACHE_STAFF, HOMES_STAFF = 0.5, 0.1, 0.1, 0.2
 """The engineers that each of these takes.

@@ -8,6 +8,8 @@ from typing import Any
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
+from archlint.common.phrases import listed, listed_names
+from archlint.common.records import dataclass
 from archlint.design.assumed import unmarked
 from archlint.design.drafting.fields import Fields
 from archlint.design.plan import Plan
@@ -16,9 +18,7 @@ from archlint.design.workload import objective_of
 from archlint.manifest.field_paths import FieldPathError, format_route, parse_route, resolve_all
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import TreeCopy, value_at
-from archlint.common.phrases import listed, listed_names
 from archlint.queries.obligations.guarantees import guarantees
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.common.phrases import counted
+from archlint.common.records import dataclass, replace
+from archlint.common.time_units import MONTH
 from archlint.design.drafting.messages import partitions
 from archlint.design.measurements import MEASUREMENTS
 from archlint.design.plan import Plan, Planner
@@ -12,9 +15,6 @@ from archlint.design.reasons import parts_of
 from archlint.design.requirements import Requirements
 from archlint.design.scoring import misses_without_analysis
 from archlint.design.workload import GROWTH_MONTHS, KNOWN_DOMAINS, Assumption, Workload, objective_of, workload_of
-from archlint.common.phrases import counted
-from archlint.common.records import dataclass, replace
-from archlint.common.time_units import MONTH
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.common.phrases import counted, listed_names
+from archlint.common.records import dataclass
 from archlint.design.capabilities import IN_CODE
 from archlint.design.consumers import ConsumerGroup
 from archlint.design.drafting.messages import drops_key, partitions
@@ -22,8 +24,6 @@ from archlint.design.storage import (
     provisioned_units,
 )
 from archlint.design.workload import COMPRESSION, Workload
-from archlint.common.phrases import counted, listed_names
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from archlint.common.records import dataclass, field, replace
 from archlint.design.clouds import CLOUDS, Store
 from archlint.design.keys import FIELDS, parameter_in, problems_in, values_of
 from archlint.design.latencies import MAX_QUERIES
@@ -14,7 +15,6 @@ from archlint.knowledge.planning.regions import provider_at
 from archlint.manifest.text import typos
 from archlint.manifest.text.problems import Problem
 from archlint.manifest.text.reader import Document, read
-from archlint.common.records import dataclass, field, replace
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,6 +8,7 @@ from functools import cache, reduce
 from itertools import islice
 from typing import Literal
 
+from archlint.common.records import dataclass, replace
 from archlint.design.assumed import assumed_values, unmarked, with_origins
 from archlint.design.bottlenecks import Bottleneck, bottleneck
 from archlint.design.budget import egress_cost
@@ -45,7 +46,6 @@ from archlint.manifest.field_paths import format_route, split_route
 from archlint.plugin import ERROR, WARNING, Trait
 from archlint.queries.cost_change import Bill, bill_of
 from archlint.queries.slo import objectives
-from archlint.common.records import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator
 
+from archlint.common.phrases import listed_names
 from archlint.design.choices import MAX_FUNCTIONS_RATE, is_small_enough_for_functions, may_have_homes
 from archlint.design.offers import Offers
 from archlint.design.plan import Plan
@@ -12,7 +13,6 @@ from archlint.design.quantities import exact, written
 from archlint.design.requirements import Requirements
 from archlint.design.workload import Workload
 from archlint.knowledge.planning.places import region_of
-from archlint.common.phrases import listed_names
 
 
 def primitives_of(plan: Plan) -> list[str]:

@@ -10,6 +10,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.flow_availability import Availability
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.partitions.busiest_units import with_other_keys
+from archlint.common.records import dataclass, replace
+from archlint.common.time_units import YEAR
 from archlint.design.capabilities import why_not_provided
 from archlint.design.clouds import MEMORYDB
 from archlint.design.drafting.fields import Fields
@@ -31,9 +33,7 @@ from archlint.design.sizing import MAX_BUSY
 from archlint.design.workload import STRONG_DOMAINS, objective_of
 from archlint.design.writing import manifest_text
 from archlint.manifest.loading import load
-from archlint.common.records import dataclass, replace
 from archlint.system.workspace import link
-from archlint.common.time_units import YEAR
 
 ONE_ZONE_SLA, FUNCTIONS_SLA = 0.999, 0.9995
 """The highest availability that a provider's SLA gives for anything in one zone, and for functions."""

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 
 from archlint.analysis.formulas.pareto import front
+from archlint.common.records import dataclass
 from archlint.design.choices import Choice, choices, why_unfit
 from archlint.design.plan import Plan, Planner
 from archlint.design.quantities import money
@@ -22,7 +23,6 @@ from archlint.design.scoring import (
     weight_of,
 )
 from archlint.design.workload import workload_of
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,10 +13,10 @@ import math
 from collections.abc import Iterable, Iterator
 
 from archlint.analysis.load.partitions.busiest_units import with_other_keys
+from archlint.common.records import dataclass
 from archlint.design.quantities import rounded_up, two_digits
 from archlint.knowledge.planning.price import Price
 from archlint.knowledge.planning.rates import sustained_vcpu
-from archlint.common.records import dataclass
 
 HOT_SHARE = 0.02
 """Share of the data that has to fit into memory."""

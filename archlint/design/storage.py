@@ -6,6 +6,8 @@ import math
 from collections.abc import Iterable, Iterator
 from functools import lru_cache, partial
 
+from archlint.common.records import replace
+from archlint.common.time_units import DAY, MONTH
 from archlint.design.choices import Choice, RegionLayout, may_run_on_one_node, request_units
 from archlint.design.clouds import MEMORYDB, RDS_CLUSTER, Broker, Store
 from archlint.design.offers import Offers
@@ -27,8 +29,6 @@ from archlint.design.sizing import (
 from archlint.design.workload import COMPRESSION, Workload
 from archlint.knowledge.planning.latency import Latency
 from archlint.knowledge.planning.rates import STATEMENTS, is_burstable, led_rates
-from archlint.common.records import replace
-from archlint.common.time_units import DAY, MONTH
 
 OPERATOR_COST = 12_000.0
 """USD a month of one person who operates systems: Distributed systems framework, 2025."""

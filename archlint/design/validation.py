@@ -8,6 +8,8 @@ from typing import Literal
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.parts import Own
 from archlint.analysis.formulas.thresholds import exceeds
+from archlint.common.phrases import counted, listed_names
+from archlint.common.records import dataclass
 from archlint.design.bottlenecks import Bottleneck, bottleneck_after_loss
 from archlint.design.budget import budget_obligation
 from archlint.design.capabilities import IN_CODE, how_provided
@@ -31,10 +33,8 @@ from archlint.design.sizing import count_after_loss
 from archlint.design.storage import has_disks
 from archlint.design.workload import KNOWN_DOMAINS, objective_of
 from archlint.engine.findings.results import Report
-from archlint.common.phrases import counted, listed_names
 from archlint.plugin import ERROR
 from archlint.queries.obligations.guarantees import guarantees
-from archlint.common.records import dataclass
 from archlint.system.elements import given
 
 Outcome = Literal["met", "open", "missed"]

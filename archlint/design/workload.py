@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass, replace
 from archlint.design.measurements import MEASUREMENTS
 from archlint.design.offers import Offers
 from archlint.design.quantities import amount
 from archlint.design.requirements import Requirements
-from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass, replace
 
 
 def _words(text: str) -> frozenset[str]:

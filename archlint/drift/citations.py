@@ -10,6 +10,7 @@ import os
 import re
 from functools import cache
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.quantities import seconds_of
 from archlint.importers.importing import Imported
 from archlint.knowledge.languages import is_source_code
@@ -17,7 +18,6 @@ from archlint.knowledge.libraries.building import languages
 from archlint.manifest.origins import ValueOrigin
 from archlint.manifest.text.problems import Path
 from archlint.production.parts import SourceFile
-from archlint.common.records import dataclass
 
 _ONE_LINE = re.compile(r"read \S.*:([0-9]{1,9})")
 _NUMBER = re.compile(r"[0-9]{1,15}(?:\.[0-9]{1,9})?")

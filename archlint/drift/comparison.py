@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.data import FinishedDraft
 from archlint.manifest.defaults import default_path
 from archlint.manifest.field_paths import format_route
@@ -18,7 +19,6 @@ from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Path, Place
 from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, System, stated
 from archlint.system.fields import MatchedField, equal, reached, shown
 from archlint.system.workspace import link

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 
+from archlint.common.records import dataclass, replace
 from archlint.drift.comparison import Drift, compare
 from archlint.drift.copies import live_manifest_drift, no_longer_stated
 from archlint.engine.live.joining import JoinedManifest, fit_draft_to_manifest
@@ -22,7 +23,6 @@ from archlint.manifest.layers import DEPLOYED, ELSEWHERE
 from archlint.manifest.loading import Loaded, load, load_document
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.matching import components_of
-from archlint.common.records import dataclass, replace
 
 
 class InvalidManifestError(Exception):

@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 
+from archlint.common.records import dataclass
 from archlint.editing.edits import Edit
 from archlint.editing.insertion import Insertions
 from archlint.editing.removal import removals
@@ -22,7 +23,6 @@ from archlint.manifest.text.reader import Document
 from archlint.manifest.text.short_forms import long_form_at
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.text.writing import as_json, flow
-from archlint.common.records import dataclass
 
 _NOT_IN_THE_TREE = re.compile(r"#|\bx-")
 """Matches the start of a comment or an `x-` block, which rewriting a value would lose."""

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from archlint.common.phrases import common_prefix_length
+from archlint.common.yaml_scalars import resolve
 from archlint.editing.edits import Edit, edited, joined, span_of, span_of_word
 from archlint.editing.insertion import Insertions
 from archlint.editing.removal import removals
@@ -13,8 +15,6 @@ from archlint.manifest.text.problems import Correction, On, Path
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
 from archlint.manifest.text.writing import scalar
-from archlint.common.phrases import common_prefix_length
-from archlint.common.yaml_scalars import resolve
 
 
 def edit_for(correction: Correction, document: Document) -> Edit | None:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from archlint.common.records import dataclass
 from archlint.files.discovery import Source
 from archlint.manifest.text.decoding import decode, encoded_like
 from archlint.manifest.text.problems import On, Path, Place
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.spans import Lines
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True, order=True)

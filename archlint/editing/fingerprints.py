@@ -4,12 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.source_code.citations.audit import Audit, AuditedCitation, audited_citations
-from archlint.source_code.citations.citing import citation_for, path_from_manifest
-from archlint.source_code.citations.following import FollowedSpan
-from archlint.source_code.citations.locating import Locator
-from archlint.source_code.citations.numbers import shows
-from archlint.source_code.citations.spans import CodeSpan, cited_span, span_of
+from archlint.common.records import replace
 from archlint.editing.edits import Edit, with_edits
 from archlint.files.discovery import UNNAMED_INPUT, Source
 from archlint.files.tree import Tree
@@ -17,7 +12,13 @@ from archlint.manifest.citations import CitedValue, CodeCitation
 from archlint.manifest.defaults import supplied_by
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
-from archlint.common.records import replace
+from archlint.source_code.citations.audit import Audit, AuditedCitation, audited_citations
+from archlint.source_code.citations.citing import citation_for, path_from_manifest
+from archlint.source_code.citations.following import FollowedSpan
+from archlint.source_code.citations.locating import Locator
+from archlint.source_code.citations.numbers import shows
+from archlint.source_code.citations.spans import CodeSpan, cited_span, span_of
+lazy from archlint.source_code.citations.verification import name_for
 
 
 def with_fingerprints(manifests: Sequence[Source], tree: Tree) -> list[Source]:
@@ -55,8 +56,6 @@ def _completed(audited: AuditedCitation, locator: Locator) -> CodeCitation:
     if verification is None or verification.span is None or not verification.holds:
         is_newly_unverifiable = verification and verification.is_unverifiable and value.citation.definition
         return value.citation if is_newly_unverifiable else _with_fingerprint(audited, locator)
-    from archlint.source_code.citations.verification import name_for
-
     name, is_enough = name_for(value, locator)
     # An existing fingerprint stays, because it may confirm a change that the gate hasn't seen yet.
     citation = value.citation if is_enough else _with_fingerprint(audited, locator)

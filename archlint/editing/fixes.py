@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from archlint.common.notes import Note
+from archlint.common.phrases import counted
+from archlint.common.records import dataclass, replace
 from archlint.editing.comment_edits import ignore_removal
 from archlint.editing.copies import without_copies
 from archlint.editing.edits import Edit, with_edits
@@ -30,9 +33,6 @@ from archlint.manifest.pasted.recognising import find_pasted
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.problems import Correction, Place
 from archlint.manifest.text.reader import Document, read
-from archlint.common.notes import Note
-from archlint.common.phrases import counted
-from archlint.common.records import dataclass, replace
 
 UNUSED_IGNORE = "MAN014"
 _MAX_ROUNDS = 12

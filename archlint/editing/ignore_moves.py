@@ -9,6 +9,7 @@ from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from itertools import combinations
 
+from archlint.common.notes import Note
 from archlint.editing.comment_edits import comment_above, ignore_removal, line_breaks, with_names
 from archlint.editing.edits import Edit, with_edits
 from archlint.engine.findings.results import IgnoreUse, Report, ReportedFinding
@@ -18,7 +19,6 @@ from archlint.files.discovery import Source
 from archlint.manifest.text.comments import commented_line, directives
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.reader import read
-from archlint.common.notes import Note
 
 RunChecks = Callable[[Sequence[Source]], Report]
 

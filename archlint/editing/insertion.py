@@ -7,6 +7,7 @@ import re
 from functools import lru_cache
 from typing import Any
 
+from archlint.common.records import dataclass, field
 from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.drafting.writing import INDENT_STEP, origin_comment, render
 from archlint.manifest.text.comments import MARK
@@ -16,7 +17,6 @@ from archlint.manifest.text.spans import newline_of
 from archlint.manifest.text.tree import value_at
 from archlint.manifest.text.writing import as_json, flow, scalar
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass, field
 
 _COMMENT_DEPTH = 1_000
 """Deeper than any mapping: a comment belongs to the line, before any new line."""

@@ -11,6 +11,7 @@ from archlint.analysis.load.consumers import keeps_order
 from archlint.analysis.load.instances import fewest, greatest
 from archlint.analysis.technology import does, is_log, runs, runs_itself, technology_of
 from archlint.analysis.values import Unknown
+from archlint.common.phrases import listed_names
 from archlint.editing.main_entry import ranked_entries, reached_from, server_behind
 from archlint.editing.platform_parts import platform_parts
 from archlint.engine.live.doubts import outside_production
@@ -22,7 +23,6 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.words import word_list
 from archlint.manifest.origins import origins_of
 from archlint.manifest.text.writing import flow, scalar
-from archlint.common.phrases import listed_names
 from archlint.system.elements import (
     NONE,
     Broker,

@@ -7,10 +7,10 @@ from collections.abc import Mapping, Set
 from archlint.analysis.load.instances import scale
 from archlint.analysis.technology import is_proxy
 from archlint.analysis.values import Unknown
+from archlint.common.name_words import words_of_name
 from archlint.importers.drafting.draft import Exposure
 from archlint.importers.drafting.technologies import is_for_operators
 from archlint.knowledge.words import word_set
-from archlint.common.name_words import words_of_name
 from archlint.system.elements import Component, Datastore, Service, System, stated
 
 

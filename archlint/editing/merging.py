@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
+from archlint.common.records import dataclass, field
 from archlint.editing.fitting import fit
 from archlint.editing.insertion import Insertions
 from archlint.importers.drafting.data import FinishedDraft
@@ -21,7 +22,6 @@ from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass, field
 
 
 class MergeError(Exception):

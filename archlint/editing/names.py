@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from archlint.common.records import dataclass
 from archlint.editing.edits import span_of_word
 from archlint.manifest.field_paths import item_of
 from archlint.manifest.layers import MISREAD
@@ -14,7 +15,6 @@ from archlint.manifest.references import Kind, references
 from archlint.manifest.text.problems import On, Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import value_at
-from archlint.common.records import dataclass
 from archlint.system.build import COMPONENT_SECTIONS
 
 _SECTIONS: dict[str, Kind] = {"teams": "team", "flows": "flow", "locks": "lock"}

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+from archlint.common.records import dataclass, replace
 from archlint.editing.answer_text import with_answers_written
 from archlint.editing.typo_fixes import without_typos
 from archlint.engine.findings.results import Question
@@ -21,7 +22,6 @@ from archlint.manifest.text.decoding import decode, encoded_like
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.spans import newline_of
 from archlint.manifest.text.tree import leaves
-from archlint.common.records import dataclass, replace
 
 _COMMENTS_BELOW = re.compile(rf"(?:(?:\r\n|\r|\n)[{SPACES}]*#[^\r\n]*)+")
 _IGNORES_ABOVE = re.compile(rf"(?<![^\r\n])(?>(?:[{SPACES}]*+# *{MARK}[^\r\n]*+[\r\n]++)+)[{SPACES}]*+")

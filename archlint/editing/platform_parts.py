@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from archlint.analysis.orchestration import PLATFORMS, is_platform
 from archlint.analysis.technology import does, runs
+from archlint.common.name_words import words_of_name
 from archlint.editing.main_entry import reached_from
 from archlint.importers.drafting.technologies import is_known_tool
 from archlint.importers.importing import Imported
 from archlint.knowledge.words import word_set
-from archlint.common.name_words import words_of_name
 from archlint.production.identity import NOWHERE
 from archlint.system.elements import Component, Datastore, Service, System, stated
 

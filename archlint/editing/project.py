@@ -9,6 +9,7 @@ from contextlib import suppress
 from functools import cached_property, lru_cache
 from pathlib import Path
 
+from archlint.common.records import replace
 from archlint.editing import values
 from archlint.editing.edits import Edit, edited
 from archlint.editing.figures import hover_lines
@@ -33,7 +34,6 @@ from archlint.manifest.text.problems import Path as TreePath
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.wording import not_a_name
-from archlint.common.records import replace
 
 _BEING_TYPED = re.compile(r"[A-Za-z0-9._/-]{0,200}\Z")
 _CURSOR = "name-at-the-cursor"

@@ -6,6 +6,7 @@ import datetime
 import re
 from collections.abc import Iterable
 
+from archlint.common.records import dataclass, field, replace
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.linting import check_linked, load_catalogue
 from archlint.engine.registration import load_registry
@@ -22,7 +23,6 @@ from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import read
 from archlint.plugin import INFO, Check, Severity
-from archlint.common.records import dataclass, field, replace
 
 _NAMED_SECTIONS = frozenset(name for name, section in SECTIONS.items() if section.shape == "named")
 _UNUSED_COMPONENT = "MAN010"

@@ -12,6 +12,7 @@ from pygls.exceptions import JsonRpcException
 from pygls.lsp.server import LanguageServer
 from pygls.uris import from_fs_path, to_fs_path
 
+from archlint.common.records import replace
 from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import Edit
 from archlint.editing.names import Occurrence
@@ -23,7 +24,6 @@ from archlint.files.discovery import Source, display_name, is_manifest
 from archlint.files.errors import UsageError
 from archlint.manifest.text.problems import Place
 from archlint.plugin import ERROR, INFO, WARNING
-from archlint.common.records import replace
 from archlint.version import VERSION
 
 PAUSE = 0.15

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 
+from archlint.common.records import dataclass, field
 from archlint.editing.corrections import edit_for
 from archlint.editing.edits import Edit, with_edits
 from archlint.editing.reading_back import loses_nothing
@@ -18,7 +19,6 @@ from archlint.manifest.text.problems import Correction, Place, Problem
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.text.writing import scalar
-from archlint.common.records import dataclass, field
 from archlint.system.workspace import link
 
 _MAX_ROUNDS = 100

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
+from archlint.common.records import dataclass
 from archlint.editing.insertion import Insertions, indent_step
 from archlint.editing.merging import verified
 from archlint.importers.drafting.data import FinishedDraft
@@ -15,7 +16,6 @@ from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.spans import newline_of
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.text.writing import as_json, flow
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

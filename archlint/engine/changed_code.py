@@ -4,17 +4,19 @@ from __future__ import annotations
 
 import os
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from archlint.files.discovery import Source, is_manifest, may_cite_code
 from archlint.files.errors import UsageError
 from archlint.manifest.text.decoding import decode_text
-
-if TYPE_CHECKING:
-    from archlint.source_code.citations.new_retries import LocatedWrite
-    from archlint.engine.request import Request
-    from archlint.files.revision import Difference
-    from archlint.files.tree import Tree
+lazy from archlint.engine.request import Request
+lazy from archlint.files.revision import Difference
+lazy from archlint.files.tree import Tree
+lazy from archlint.knowledge.languages import is_source_code, may_configure_worker
+lazy from archlint.source_code.citations.change import edits_or_adds_work
+lazy from archlint.source_code.citations.new_retries import LocatedWrite
+lazy from archlint.source_code.citations.retry_search import new_retried_writes
+lazy from archlint.source_code.citations.snapshots import files_of
+lazy from archlint.source_code.retries.signs import may_set_retries
 
 _MAX_SETTINGS_BYTES = 1024 * 1024
 
@@ -28,9 +30,6 @@ def retried_writes_of(revision: Difference, manifests: Sequence[Source], request
     """Return the writes in the run's production code that a change lets a retry duplicate."""
     if not any(_may_change_retries(path, revision) for path in revision.changed):
         return ()
-    from archlint.source_code.citations.retry_search import new_retried_writes
-    from archlint.source_code.citations.snapshots import files_of
-
     root, _, _ = files_of(revision)
     folders = (root,) if request.workspace else tuple(request.folders)
     return new_retried_writes(revision, folders, tuple(filter(may_cite_code, manifests)), request.exclude)
@@ -41,16 +40,12 @@ def _may_change_retries(path: str, revision: Difference) -> bool:
     name = os.path.basename(path)
     if is_manifest(name) or name.endswith(".md"):
         return False  # the hook's most frequent edits don't even load the table of languages
-    from archlint.knowledge.languages import is_source_code, may_configure_worker
-
     if not may_configure_worker(name):
         return is_source_code(name)
     return any(_may_set_retries(path, tree) for tree in (revision.tree, revision.now))
 
 
 def _may_set_retries(path: str, tree: Tree) -> bool:
-    from archlint.source_code.retries.signs import may_set_retries
-
     if tree.real(path) != path:
         return True  # only the search follows links, because they may leave the repository
     if not tree.is_file(path):
@@ -66,6 +61,4 @@ def changes_cited_code(revision: Difference, manifests: Sequence[Source], reques
     own_manifests = tuple(manifest for manifest in manifests if not manifest.is_other)
     if not revision.changed or not any(map(may_cite_code, own_manifests)):
         return False
-    from archlint.source_code.citations.change import edits_or_adds_work
-
     return edits_or_adds_work(revision, own_manifests, request.exclude)

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
+lazy from archlint.engine.findings.results import Report, ReportedFinding
+lazy from archlint.plugin import Severity
 
 CLEAN = 0
 FINDINGS = 1
@@ -42,6 +40,4 @@ def fails_run(finding: ReportedFinding, fail_on: str) -> bool:
     """Return whether the finding is at or above the fail level, and neither suppressed nor advice."""
     if fail_on == "never" or finding.suppressed is not None or finding.fails_at_most is None:
         return False
-    from archlint.plugin import Severity  # a command without a report imports no checks
-
     return min(finding.severity, finding.fails_at_most) >= Severity[fail_on.upper()]

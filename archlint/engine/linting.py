@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterator, Sequence
 from functools import cache, partial
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
+from archlint.common.notes import Note
+from archlint.common.records import replace
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.results import Report
 from archlint.engine.findings.scope import group_by_system
@@ -27,16 +28,23 @@ from archlint.files.log import stage
 from archlint.knowledge.catalogue import Catalogue, CatalogueError, catalogue_with
 from archlint.manifest.field_paths import first_key
 from archlint.manifest.models import SECTIONS
-from archlint.common.notes import Note
 from archlint.plugin import Trait
-from archlint.common.records import replace
 from archlint.system.elements import Element, System
-
-if TYPE_CHECKING:
-    from archlint.engine.live.stages import LiveSystem
-    from archlint.engine.questions.gaps import Gaps
-    from archlint.engine.questions.trials import AnswerTrials
-    from archlint.manifest.text.reader import Document
+lazy from archlint.engine.live.stages import LiveSystem
+lazy from archlint.engine.questions.gaps import GapFinder, Gaps
+lazy from archlint.engine.questions.guesses import question_on_guess
+lazy from archlint.engine.questions.of_plugins import questions_of_plugins
+lazy from archlint.engine.questions.ranking import Questions
+lazy from archlint.engine.questions.trials import AnswerTrials
+lazy from archlint.engine.reporting.possible_fixes import with_possible_fixes
+lazy from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, unknown_limits
+lazy from archlint.engine.reporting.unused_components import with_offers_as_info
+lazy from archlint.engine.running.reach_of_change import find_reached
+lazy from archlint.engine.suppression.manifest import apply_ignores_and_waivers
+lazy from archlint.engine.suppression.targets import Targets
+lazy from archlint.manifest.pasted.recognising import notes_on_swallowed
+lazy from archlint.manifest.text.reader import Document
+lazy from archlint.manifest.unread_parts import notes_on_unread_parts
 
 _TAIL_LENGTH = 2_000
 
@@ -77,9 +85,6 @@ def check_linked(
     With `only`, just the systems of these files are checked; the others are context. A `trial` does not check the
     objects and resources of deployment files.
     """
-    from archlint.engine.reporting.possible_fixes import with_possible_fixes
-    from archlint.engine.reporting.unused_components import with_offers_as_info
-
     checked = linked.as_checked(settings_of, registry)
     analyses = linked.analyses
     systems = [system for system in analyses.systems.values() if only is None or system.document.name in only]
@@ -121,9 +126,6 @@ def check_linked(
     report = linked.drafts.add_coverage(report, request.allow_empty)
     with stage("accept"):  # last: only now is it known which ignores and waivers of manifests are unused
         if any(map(may_accept_findings, systems)):
-            from archlint.engine.suppression.manifest import apply_ignores_and_waivers
-            from archlint.engine.suppression.targets import Targets
-
             targets = Targets(registry, analyses.knowledge, settings_of)
             report = apply_ignores_and_waivers(report, checked, targets, checker.run, admits)
     return report, checker
@@ -133,8 +135,6 @@ def _add_caveats(
     report: Report, systems: Sequence[System], linked: LinkedManifests, settings_of: SettingsOf, registry: Registry
 ) -> Report:
     """Add notes on manifest text that has no effect, the limits that weren't checked, and facts that have a date."""
-    from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, unknown_limits
-
     report = report.with_notes(_notes_on_blocks(linked, registry))
     report = report.with_notes(_notes_on_swallowed_answers(linked))
     own_systems = [system for system in systems if not system.is_other]
@@ -148,8 +148,6 @@ def _notes_on_blocks(linked: LinkedManifests, registry: Registry) -> Iterator[No
     """Yield the notes on the `x-` keys of the own manifests that may be meant as components."""
     for document in (file.document for file in linked.files):
         if document.extensions and not document.is_other:
-            from archlint.manifest.unread_parts import notes_on_unread_parts
-
             yield from notes_on_unread_parts(document, registry.owners)
 
 
@@ -157,8 +155,6 @@ def _notes_on_swallowed_answers(linked: LinkedManifests) -> Iterator[Note]:
     """Yield a note for each answer pasted at the end of a manifest that YAML reads as part of the entry above."""
     for file in linked.files:
         if file.manifest is not None and not file.document.is_other and _may_end_with_answer(file.document.text):
-            from archlint.manifest.pasted.recognising import notes_on_swallowed
-
             yield from notes_on_swallowed(file.document)
 
 
@@ -175,8 +171,6 @@ def _reach_of_change(analyses: Analyses, request: Request) -> Callable[[Element]
     """Return which elements the gate checks among other teams' systems, or None if a run checks all."""
     if request.revision is None or not request.others.copies:
         return None
-    from archlint.engine.running.reach_of_change import find_reached
-
     return find_reached(analyses.systems, request.others.used)
 
 
@@ -196,15 +190,11 @@ def _live_systems(
 ) -> Iterator[LiveSystem]:
     """Yield a LiveSystem for each manifest that is joined with deployment files."""
     for draft in linked.drafts.of.values():
-        from archlint.engine.live.stages import LiveSystem
-
         yield LiveSystem(draft, request, settings_of, registry)
 
 
 def _add_questions(report: Report, outcomes: Outcomes, linked: LinkedManifests, settings_of: SettingsOf) -> Report:
     """Return the report with the questions for fields that checks need and the manifests do not set."""
-    from archlint.engine.questions.ranking import Questions
-
     analyses = linked.analyses
     documents = {file.document.name: file.document for file in linked.files}
     trials = partial(answer_trials, report, documents.__getitem__, analyses.knowledge, settings_of)
@@ -222,21 +212,15 @@ def _gap_finder(outcomes: Outcomes, linked: LinkedManifests, settings_of: Settin
     doubtful = [raised for raised in outcomes.raised if raised.deciding_guess]
 
     def gaps_of(name: str) -> Gaps:
-        from archlint.engine.questions.gaps import GapFinder
-
         system = analyses.systems[name]
         unused = [element for element in uncalled if element.system is system]
         checks = settings_of(system.document.name).checks
         draft = linked.drafts.of.get(system.document.name)
         gaps = GapFinder(system, unknown().get(system, {}), analyses, checks, unused, draft).gaps()
         if asked := [raised for raised in outcomes.asked if raised.finding.at.system is system]:
-            from archlint.engine.questions.of_plugins import questions_of_plugins
-
             gaps = replace(gaps, of_plugins=tuple(questions_of_plugins(asked)))
         if not doubtful:
             return gaps
-        from archlint.engine.questions.guesses import question_on_guess
-
         return replace(gaps, guess=question_on_guess(system, doubtful))
 
     return gaps_of
@@ -246,8 +230,6 @@ def answer_trials(
     report: Report, document_of: Callable[[str], Document], catalogue: Catalogue, settings_of: SettingsOf
 ) -> AnswerTrials:
     """Return the object that tries out answers to the questions of the report."""
-    from archlint.engine.questions.trials import AnswerTrials
-
     link = partial(link_alone, catalogue=catalogue, today=report.today, known={})
     return AnswerTrials(document_of, link, settings_of, report.with_subsumed)
 

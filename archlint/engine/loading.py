@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from archlint.analysis.analyses import Analyses
+from archlint.common.records import dataclass
 from archlint.engine.configuration.settings import CommandLine, SettingsFinder, fits_registry
 from archlint.engine.findings.results import Report
 from archlint.engine.linting import load_and_link
@@ -16,7 +17,6 @@ from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.teams.coverage import with_others_named, without_findings_in_copies
 from archlint.engine.teams.reading import read_with_others
 from archlint.engine.texts import read_sources
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

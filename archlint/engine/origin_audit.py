@@ -3,28 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, get_args
+from typing import get_args
 
-from archlint.source_code.citations.audit import Audit, AuditedCitation, audited_citations
-from archlint.source_code.citations.citing import citation_for
-from archlint.source_code.citations.following import FollowedSpan
-from archlint.source_code.citations.locating import Locator, LostReason
-from archlint.source_code.citations.source_files import Unreadable
+from archlint.common.records import replace
 from archlint.engine.findings.code_notes import CitingValue, CodeNote, CodeNoteKind, OriginAudit, WatchedValue
-from archlint.files.discovery import shown_path
+from archlint.files.discovery import Source, shown_path
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.pasted.origin_lines import origin_line, value_line
 from archlint.manifest.text.reader import read
 from archlint.production.blind_spots import OriginsLine
 from archlint.production.cited_code import Protection
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.source_code.citations.touched import CodeVerdict
-    from archlint.engine.findings.results import Report
-    from archlint.files.discovery import Source
-    from archlint.files.tree import Tree
-    from archlint.manifest.citations import CitedValue
+from archlint.source_code.citations.audit import Audit, AuditedCitation, audited_citations
+from archlint.source_code.citations.citing import citation_for
+from archlint.source_code.citations.following import FollowedSpan
+from archlint.source_code.citations.locating import Locator, LostReason
+from archlint.source_code.citations.source_files import Unreadable
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.files.tree import Tree
+lazy from archlint.manifest.citations import CitedValue
+lazy from archlint.source_code.citations.touched import CodeVerdict
 
 _KINDS: dict[LostReason, CodeNoteKind] = {
     LostReason.UNREADABLE: "unreadable",

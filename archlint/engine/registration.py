@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from types import ModuleType
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass, field
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.engine.findings.results import Fault
 from archlint.engine.registry.plugins import (
@@ -18,14 +18,12 @@ from archlint.engine.registry.plugins import (
 )
 from archlint.engine.registry.registry import Registry
 from archlint.engine.running.deferral import deferred_checks
-from archlint.system.extension import Extension
 from archlint.files.tree import DISK
 from archlint.plugin import Check
-from archlint.common.records import dataclass, field
+from archlint.system.extension import Extension
 from archlint.version import BUILT_IN
-
-if TYPE_CHECKING:
-    from archlint.files.files import Files
+lazy from archlint.engine.rule_files.file import with_rules
+lazy from archlint.files.files import Files
 
 
 def load_registry(
@@ -46,8 +44,6 @@ def load_registry(
     registry = _load_plugins(entries, deferred) if has_plugins else _built_in_registry(entries, deferred)
     if not rules:
         return registry
-    from archlint.engine.rule_files.file import with_rules
-
     return with_rules(registry, rules, source)
 
 

@@ -6,28 +6,24 @@ import datetime
 import os
 from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass, field, replace
 from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystems
 from archlint.engine.registry.selection import Layer, split_selectors, validate_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
 from archlint.files.discovery import STANDARD_INPUT, Source, searched_paths
 from archlint.files.tree import DISK, Tree
-from archlint.common.records import dataclass, field, replace
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.search import Configurations
-    from archlint.engine.configuration.settings import SettingsFinder
-    from archlint.engine.registry.registry import Registry
-    from archlint.files.gitignore import Rules
-    from archlint.files.input_split import InputSplit
-    from archlint.files.inventory import ProductionPair
-    from archlint.files.revision import Revision
-    from archlint.importers.importing import Imported, SourceRequest
-    from archlint.importers.selection.record import Choice
-    from archlint.manifest.text.reader import Document, OriginOverride
-    from archlint.common.notes import Note
-
+lazy from archlint.common.notes import Note
+lazy from archlint.engine.configuration.search import Configurations
+lazy from archlint.engine.configuration.settings import CommandLine, SettingsFinder, verify, verify_required_plugins
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.files.gitignore import Rules
+lazy from archlint.files.input_split import InputSplit
+lazy from archlint.files.inventory import ProductionPair
+lazy from archlint.files.revision import Revision
+lazy from archlint.importers.importing import Imported, SourceRequest
+lazy from archlint.importers.selection.record import Choice
+lazy from archlint.manifest.text.reader import Document, OriginOverride
 
 STAND_IN_MANIFEST = b"archlint: 1\nfrom: auto\n"
 """The live manifest that a run with `--from` uses. It declares nothing, and is in no file."""
@@ -200,8 +196,6 @@ def settings_finder(request: Request, registry: Registry) -> SettingsFinder:
 
     Raises UsageError if the command line names an unknown selector or profile, or if a required plugin is missing.
     """
-    from archlint.engine.configuration.settings import CommandLine, SettingsFinder, verify, verify_required_plugins
-
     if request.configurations is not None:
         verify_required_plugins(request.configurations.of_run(), registry)
     layer = Layer(

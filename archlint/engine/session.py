@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
+from archlint.common.notes import Note
+from archlint.common.records import replace
 from archlint.engine.changed_code import changes_code
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.exit_codes import exit_code
@@ -21,23 +22,46 @@ from archlint.engine.suppression.admission import Admits, admit_all
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
 from archlint.engine.trials import LinkedManifests
-from archlint.files.discovery import NoteCallback, ignore_note, is_manifest, may_cite_code, repository_paths, shown_path
+from archlint.files.discovery import (
+    NoteCallback,
+    Source,
+    ignore_note,
+    is_manifest,
+    may_cite_code,
+    repository_paths,
+    shown_path,
+)
 from archlint.files.live_manifests import is_live
 from archlint.files.starter import is_starter
 from archlint.knowledge.dates import OLD_DATA, note_on_age
 from archlint.manifest.text.decoding import decode
-from archlint.common.notes import Note
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.findings.results import Report
-    from archlint.gate.checking import SnapshotChecker
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-    from archlint.engine.registry.registry import Registry
-    from archlint.engine.suppression.baseline import Baseline
-    from archlint.files.discovery import Source
-    from archlint.files.files import Files
+lazy from archlint.engine.caching.reports import ReportCache
+lazy from archlint.engine.caching.run import check_in_parts
+lazy from archlint.engine.configuration.settings import SettingsOf
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.engine.findings.scope import includes_folder
+lazy from archlint.engine.origin_audit import with_origin_audit
+lazy from archlint.engine.plugin_notes import plugin_notes
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.engine.reporting.advice import notes_on_block, with_replaced_findings, with_unselected_as_advice
+lazy from archlint.engine.suppression.baseline import Baseline
+lazy from archlint.engine.suppression.baseline_file import read_baseline
+lazy from archlint.engine.suppression.baseline_match import BaselineMatch
+lazy from archlint.engine.suppression.marking import suppressed
+lazy from archlint.engine.teams.accepted_risks import with_accepted_risks
+lazy from archlint.engine.teams.audit import audit_own_systems
+lazy from archlint.engine.teams.coverage import with_others_named
+lazy from archlint.engine.teams.reading import read_with_others
+lazy from archlint.files.files import Files
+lazy from archlint.files.revision import revision_of
+lazy from archlint.gate.checking import SnapshotChecker
+lazy from archlint.gate.context import GateContext, input_for_base
+lazy from archlint.gate.file_coverage.exclude_advice import how_to_exclude_parts
+lazy from archlint.gate.inputs.comparisons import compare_both
+lazy from archlint.gate.run import GateEngine, check_change
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
+lazy from archlint.gate.suppression.audit_hints import with_ignores_for_all
+lazy from archlint.gate.suppression.suggested_ignores import with_hints
 
 __all__ = ["Request", "check_sources", "exit_code", "names_of", "run", "settings_finder"]
 
@@ -49,8 +73,6 @@ LARGE = 50_000
 def run(request: Request, registry: Registry | None = None) -> Report:
     """Check what the request names and return the Report. Raises UsageError for wrong input (exit code 2)."""
     if request.deployment_files is not None:
-        from archlint.gate.inputs.comparisons import compare_both
-
         return compare_both(request, partial(run, registry=registry))
     request = _resolve_revision(request)
     files: Files = request.revision or request.tree
@@ -66,14 +88,10 @@ def run(request: Request, registry: Registry | None = None) -> Report:
         report = _check_or_compare(sources, request, settings_of, registry)
     report = _with_advice(report, sources, request)
     if request.block:
-        from archlint.engine.reporting.advice import notes_on_block
-
         report = report.with_first_notes(notes_on_block(request, sources, settings_of, registry))
 
     notes += request.configurations.left_out if request.configurations else []
     if registry.has_plugins:
-        from archlint.engine.plugin_notes import plugin_notes
-
         notes += plugin_notes(registry)
     if report.since is None and (age := note_on_age(request.today, report.dated_facts)):
         report = report.with_first_notes([Note(age, kind=OLD_DATA)])
@@ -89,12 +107,8 @@ def _with_advice(report: Report, sources: Sequence[Source], request: Request) ->
         return report
     report = _with_hints_for_shared_values(report)
     if request.audits_origins and (citing := list(filter(may_cite_code, sources))):
-        from archlint.engine.origin_audit import with_origin_audit
-
         report = with_origin_audit(report, citing, request.tree)
     if report.unread_part_ids and not report.summary.no_verdict:
-        from archlint.gate.file_coverage.exclude_advice import how_to_exclude_parts
-
         report = replace(report, exclude_step=how_to_exclude_parts(sorted(report.unread_part_ids), request))
     return report
 
@@ -113,8 +127,6 @@ def _with_hints_for_shared_values(report: Report) -> Report:
     """Suggest a single ignore for findings that several components have for the same value, such as a runtime."""
     if not any(map(shared_value_cause, report.findings)):
         return report
-    from archlint.gate.suppression.audit_hints import with_ignores_for_all
-
     return with_ignores_for_all(report)
 
 
@@ -149,8 +161,6 @@ def _check_without_others(
         return None
     if any(is_manifest(name) or name in _CONFIGURATIONS for name in map(os.path.basename, revision.changed)):
         return None
-    from archlint.engine.teams.reading import read_with_others
-
     notes: list[str] = []
     request, sources = read_with_others(request, notes.append, with_copies=False)
     request = replace(request, others=replace(request.others, unread=()))
@@ -172,8 +182,6 @@ def _read_manifests(
         if not _names_others(request, sources) and all_stand_alone(sources):
             return request, sources
         note = ignore_note  # the search is repeated below, and would repeat its notes
-    from archlint.engine.teams.reading import read_with_others
-
     return read_with_others(request, note, registry=registry)
 
 
@@ -188,8 +196,6 @@ def _read_baselines(sources: Sequence[Source], request: Request, registry: Regis
     """Return each project's baseline, if the request asks for them, followed by the run's own baseline."""
     if request.baseline is None and not request.takes_project_baselines:
         return []
-    from archlint.engine.suppression.baseline_file import read_baseline
-
     manifests_by_file: dict[str, set[str]] = {}
     if request.takes_project_baselines and request.configurations is not None:
         for source in sources:
@@ -216,16 +222,11 @@ def _check_or_compare(
     baselines = _read_baselines(own_sources, request, registry, request.revision or request.tree)
     checker_for = partial(_side_checker_for, settings_of, registry)
     if request.revision is not None:
-        from archlint.gate.context import GateContext
-        from archlint.gate.run import GateEngine, check_change
-
         engine = GateEngine(checker_for, partial(try_advised_values, registry=registry), baselines)
         report = check_change(GateContext(request.revision, request, sources, settings_of), engine)
         if request.block:
             report = _with_block(report, request, registry)
         if report.summary.error or report.summary.warning:
-            from archlint.gate.suppression.suggested_ignores import with_hints
-
             report = with_hints(report)  # last: only now is it known which findings name which others
         return _with_accepted_risks(report, sources, request, linked=None)
     report = _audit(sources, request, settings_of, registry, baselines)
@@ -233,14 +234,10 @@ def _check_or_compare(
         report = _with_block(report, request, registry)
     if request.others is NO_OTHERS:
         return report
-    from archlint.engine.teams.coverage import with_others_named
-
     return with_others_named(report, request.others)
 
 
 def _with_block(report: Report, request: Request, registry: Registry) -> Report:
-    from archlint.engine.reporting.advice import with_replaced_findings, with_unselected_as_advice
-
     # The gate has attached the replaced findings of each environment.
     attached = with_replaced_findings(report) if report.since is None else report
     return with_unselected_as_advice(attached, request.block, registry)
@@ -252,8 +249,6 @@ def _audit(
     """Return the report of a run without `--new-since`."""
     # With other teams' systems, check them all together, then keep the findings that concern ours.
     if request.others.copies:
-        from archlint.engine.teams.audit import audit_own_systems
-
         joined = load_and_link(sources, request, registry)
         full_report = check_linked(joined, request, settings_of, registry, admit_all)[0]
         report = _apply_baselines(
@@ -262,8 +257,6 @@ def _audit(
         report = _with_accepted_risks(report, sources, request, joined)
         return with_tried_fixes(report, sources, request, full_report, registry=registry, linked=joined)
     if request.cache and not request.lists_accepted and any(map(is_live, sources)):
-        from archlint.engine.caching.reports import ReportCache
-
         cache = ReportCache(check_side, sources, request, settings_of, registry)
         report = _apply_baselines(baselines, cache(sources, request, admit_all).report, request)
         return with_tried_fixes(report, sources, request, registry=registry, cache=cache.fixes)
@@ -283,8 +276,6 @@ def _with_accepted_risks(
     texts = (decode(source.content)[0] for source in sources)
     if not request.lists_accepted and not any(mark in text for text in texts for mark in marks):
         return report
-    from archlint.engine.teams.accepted_risks import with_accepted_risks
-
     return with_accepted_risks(report, sources, linked)
 
 
@@ -295,8 +286,6 @@ def _side_checker_for(
     assert request.revision is not None
     # If the change edits code that a manifest cites, trials of those edits would wrongly get the cached report.
     if request.cache and any(map(is_live, sources)) and not changes_code(request.revision, sources, request):
-        from archlint.engine.caching.reports import ReportCache
-
         return ReportCache(check_side, sources, request, settings_of, registry)
     return partial(check_side, settings_of, registry)
 
@@ -311,8 +300,6 @@ def _check_whole_or_in_parts(
     # With a live manifest or `--set`, the text of the manifests doesn't decide the results, so nothing is split.
     is_large = len(sources) > 1 and sum(len(source.content) for source in sources) >= LARGE
     if is_large and not request.lists_accepted and not request.is_what_if and not any(map(is_live, sources)):
-        from archlint.engine.caching.run import check_in_parts
-
         return check_in_parts(sources, request, settings_of, registry, admits), None
     linked = load_and_link(sources, request, registry)
     return check_linked(linked, request, settings_of, registry, admits)[0], linked
@@ -325,8 +312,6 @@ def _resolve_revision(request: Request) -> Request:
         return replace(request, tree=request.revision.now, allow_empty=allow_empty)
     if request.new_since is None:
         return request
-    from archlint.files.revision import revision_of
-
     revision = revision_of(request.new_since, request.places)
     configurations = request.configurations.at(revision) if request.configurations else None
     return replace(request, revision=revision, tree=revision.now, configurations=configurations)
@@ -336,8 +321,6 @@ def check_side(
     settings_of: SettingsOf, registry: Registry, sources: Sequence[Source], request: Request, admits: Admits
 ) -> RevisionSnapshot:
     """Check one side of a comparison, and return its report, sources and drafts."""
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-
     report, linked = _check_whole_or_in_parts(sources, request, settings_of, registry, admits)
     if linked is None:
         return RevisionSnapshot(report, sources, {}, request)
@@ -346,8 +329,6 @@ def check_side(
 
 def both_sides(request: Request) -> tuple[tuple[Request, Sequence[Source]], tuple[Request, Sequence[Source]]]:
     """Return the request and manifests for the base, and those for the head, of a run with `new_since`."""
-    from archlint.gate.context import input_for_base
-
     request = _resolve_revision(request)
     assert request.revision is not None
     revision = request.revision
@@ -359,10 +340,6 @@ def _apply_baselines(baselines: Sequence[Baseline], report: Report, request: Req
     """Return the report with the findings of the baselines suppressed, unless they have become worse."""
     if not baselines:
         return report
-    from archlint.engine.findings.scope import includes_folder
-    from archlint.engine.suppression.baseline_match import BaselineMatch
-    from archlint.engine.suppression.marking import suppressed
-
     matching = [
         BaselineMatch(baseline, report, request.tree, includes_folder(request.places, os.path.dirname(baseline.file)))
         for baseline in baselines

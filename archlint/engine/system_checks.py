@@ -6,11 +6,11 @@ import json
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import cached_property, partial
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.memo import remembering
 from archlint.analysis.requests.paths import with_callers
+from archlint.common.records import replace
 from archlint.engine.findings.priority import count_dependants, reach
 from archlint.engine.findings.results import Fault
 from archlint.engine.running.outcomes import Outcomes, Raised, in_fixed_order
@@ -21,15 +21,13 @@ from archlint.engine.running.subsumption import without_subsumed
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.plugin import Check, Clear, Datastore, Finding, Severity, Trait
-from archlint.common.records import replace
 from archlint.system.workspace import Workspace, link
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import Settings, SettingsOf
-    from archlint.engine.request import Request
-    from archlint.engine.running.file_checks import FileSubjects
-    from archlint.engine.running.origins import Origins
-    from archlint.system.elements import Element, Path, System
+lazy from archlint.engine.configuration.settings import Settings, SettingsOf
+lazy from archlint.engine.request import Request
+lazy from archlint.engine.running.file_checks import FileSubjects
+lazy from archlint.engine.running.guesses import lower_findings_from_guesses
+lazy from archlint.engine.running.origins import Origins
+lazy from archlint.system.elements import Element, Path, System
 
 
 class SystemChecker:
@@ -103,8 +101,6 @@ class SystemChecker:
             )
         outcomes = _apply_configured_profile(settings, outcomes, self._analyses)
         if self._origins is not None and (guessed := self._origins.guessed):
-            from archlint.engine.running.guesses import lower_findings_from_guesses
-
             outcomes = lower_findings_from_guesses(
                 outcomes, guessed, partial(self._rerun_without_guessed, settings, systems)
             )
@@ -186,9 +182,6 @@ class SystemChecker:
         markers = ("origins", "# from ")
         if not any(system.drafted or any(marker in system.document.text for marker in markers) for system in systems):
             return None
-        # Imported late, because most runs do not need it.
-        from archlint.engine.running.origins import Origins
-
         return Origins(systems)
 
     @cached_property

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from functools import lru_cache
 from pathlib import Path
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.other_systems import DRAFTED
 from archlint.engine.findings.results import Fault
 from archlint.engine.live.drafts import Drafts
@@ -29,11 +29,13 @@ from archlint.files.live_manifests import is_live
 from archlint.manifest.loading import Loaded, failed_load, load_document, with_pasted_answers
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.reader import Document, read
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.live.joining import JoinedManifest
-    from archlint.manifest.overrides import Overrides
+lazy from archlint.engine.live.drafting import draft_for
+lazy from archlint.engine.live.errors import JoinError
+lazy from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.engine.registry.extensions import validate_blocks
+lazy from archlint.files.belonging import GitExclusion
+lazy from archlint.manifest.layers import Layers
+lazy from archlint.manifest.overrides import OverrideError, Overrides, parse_overrides, raise_unmatched
 
 _MAX_KEPT_COPIES = 1000
 
@@ -73,8 +75,6 @@ def find_manifests(request: Request, note: NoteCallback = ignore_note) -> list[P
     `note` gets a line for each manifest that is left out because it is a link that may not be followed, or a special
     file. Raises UsageError if there is no manifest and the request does not allow that.
     """
-    from archlint.files.belonging import GitExclusion
-
     named_paths = [Path(path) for path in request.paths] or [Path()]
     # A path that is named may be untracked.
     tree = request.revision.head.with_untracked if request.revision else request.tree
@@ -102,8 +102,6 @@ def load_sources(sources: Iterable[Source], request: Request, drafts: Drafts) ->
     """
     if not request.is_what_if:
         return [_load_source(source, request, drafts) for source in sources], ()
-    from archlint.manifest.overrides import OverrideError, parse_overrides, raise_unmatched
-
     try:
         overrides = parse_overrides(request.overrides, request.scale_load)
         files = [_load_source(source, request, drafts, overrides) for source in sources]
@@ -137,8 +135,6 @@ def read_document(source: Source) -> Document:
     configured = document.extensions.get((DRAFTED,))
     if not isinstance(configured, list) or reads_files(document.data):
         return document
-    from archlint.manifest.layers import Layers
-
     return replace(document, layers=Layers(configured=frozenset(map(str, configured)), is_exported=True))
 
 
@@ -161,9 +157,6 @@ def _load_source(source: Source, request: Request, drafts: Drafts, overrides: Ov
         alone = load_document(document)
         if alone.manifest is None:
             return _with_live_answers_tried(alone, request) if alone.pasted else alone
-    from archlint.engine.live.drafting import draft_for
-    from archlint.engine.live.errors import JoinError
-
     try:
         draft = draft_for(document, request)
     except JoinError as error:
@@ -190,6 +183,4 @@ def validate_extension_blocks(files: list[Loaded], registry: Registry) -> tuple[
     """Return the files with the schema problems of their `x-` blocks, and a fault for each unusable schema."""
     if not registry.extensions or not any(loaded.document.extensions for loaded in files):
         return files, ()
-    from archlint.engine.registry.extensions import validate_blocks
-
     return validate_blocks(files, registry)

@@ -11,31 +11,30 @@ from collections.abc import Callable, Collection, Container, Hashable, Iterable,
 from datetime import date
 from functools import cache, partial
 from operator import attrgetter
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.filling import read_settings
+from archlint.common.records import dataclass, field, replace
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.reporting.building import RunInput
 from archlint.engine.running.worse import Effect
 from archlint.engine.system_checks import SystemChecker, all_checks
 from archlint.knowledge.dates import tables_outdated_on
 from archlint.manifest.loading import Loaded, load_document
-from archlint.common.records import dataclass, field, replace
 from archlint.system.workspace import Workspace, link
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.findings.results import Fault, ReportedFinding
-    from archlint.engine.registry.registry import Registry
-    from archlint.engine.request import Request
-    from archlint.engine.running.outcomes import Outcomes
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.manifest.load_multiplier import LoadMultiplier
-    from archlint.manifest.text.reader import Document
-    from archlint.manifest.validation import Known
-    from archlint.plugin import Check
-    from archlint.system.elements import Element, Path, System
+lazy from archlint.engine.configuration.settings import SettingsOf
+lazy from archlint.engine.findings.results import Fault, ReportedFinding
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.engine.reporting.dated_facts import dated_facts_used
+lazy from archlint.engine.request import Request
+lazy from archlint.engine.running.outcomes import Outcomes
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.manifest.load_multiplier import LoadMultiplier
+lazy from archlint.manifest.origins import without_values
+lazy from archlint.manifest.text.reader import Document
+lazy from archlint.manifest.validation import Known
+lazy from archlint.plugin import Check
+lazy from archlint.system.elements import Element, Path, System
 
 
 class Trials[Edit: Hashable]:
@@ -75,8 +74,6 @@ class LinkedManifests:
         """Return the dated facts that the systems' results depend on, or nothing while all tables are recent."""
         if not tables_outdated_on(self.analyses.today):
             return ()
-        from archlint.engine.reporting.dated_facts import dated_facts_used
-
         facts: set[str] = set()
         for system in systems:
             file = system.document.name
@@ -144,8 +141,6 @@ def analyses_with_multiplier(multiplier: LoadMultiplier, analyses: Analyses) -> 
 
 def analyses_without_values(analyses: Analyses, paths: Mapping[System, list[Path]]) -> Analyses | None:
     """Return the analyses of a copy of the systems without the values at these paths, or None if it is invalid."""
-    from archlint.manifest.origins import without_values
-
     files = []
     for system in analyses.systems.values():
         if system not in paths:

@@ -8,13 +8,13 @@ from collections.abc import Iterable, Sequence
 from itertools import accumulate
 from pathlib import Path
 
+from archlint.common.records import dataclass
 from archlint.files.discovery import READ_AT_MOST, SUFFIXES, Source, display_name, is_discovered
 from archlint.files.gitignore import Exclusion, Rules, TrackedExclusion
 from archlint.files.revision import Revision
-from archlint.common.records import dataclass
 
 
-def base_manifests(
+def read_base_manifests(
     revision: Revision,
     places: Iterable[str],
     exclude: Sequence[Rules],

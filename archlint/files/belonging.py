@@ -12,6 +12,10 @@ from archlint.files.errors import UsageError
 from archlint.files.gitignore import Exclusion, Rules
 from archlint.files.hook import commit_of_hook, named_commit
 from archlint.files.tree import DISK, Tree
+lazy from archlint.files.checkout import Checkout
+lazy from archlint.files.git import Repository, repository_around
+lazy from archlint.files.newer import HeadRevision
+lazy from archlint.files.overlay import Overlay
 
 
 class GitExclusion(Exclusion):
@@ -26,8 +30,6 @@ class GitExclusion(Exclusion):
         self._ignored_by_folder: dict[str, frozenset[str] | None] = {}
 
     def is_ignored(self, path: str, is_folder: bool) -> bool:
-        from archlint.files.overlay import Overlay
-
         # What an overlay adds comes from git, whatever the disk has under that name.
         if isinstance(self._tree, Overlay) and self._tree.nodes.get(path) is not None:
             return False
@@ -56,10 +58,6 @@ def tracked_tree(environment: Mapping[str, str]) -> Tree:
     may_be_sparse = os.path.exists(os.path.join(git_folder(root), "info", "sparse-checkout"))
     if not _is_root(root) or not (may_be_sparse or named_commit(environment)):
         return DISK
-    from archlint.files.checkout import Checkout
-    from archlint.files.git import repository_around
-    from archlint.files.newer import HeadRevision
-
     repository = repository_around(Path(root))
     return HeadRevision(Checkout(repository), commit_of_hook(repository, environment)).tree
 
@@ -74,8 +72,6 @@ def _ask_git(folder: str) -> frozenset[str] | None:
     root = repository_root(Path(real))
     if not _is_root(str(root)):
         return None
-    from archlint.files.git import Repository
-
     prefix = "".join(f"{name}/" for name in Path(real).relative_to(root).parts)
     try:
         paths = Repository(root).ignored(prefix)

@@ -14,6 +14,7 @@ from archlint.files.blobs import BlobReader, node_of, parent_folders
 from archlint.files.errors import UsageError
 from archlint.files.git import FETCH_ALL, HEAD, SUBMODULE, UNTRACKED, Blob, Index, Repository
 from archlint.files.overlay import Folder, Node
+lazy from archlint.files.shell import shell_words
 
 _NOT_ON_DISK = " D"
 _REMOVED_FROM_INDEX = "D "
@@ -131,8 +132,6 @@ class Checkout:
         # A submodule that is not checked out is an empty folder on both sides.
         if not self.is_checked_out(blob.path):
             return {}
-        from archlint.files.shell import shell_words
-
         submodule = self._submodule(blob.path)
         try:
             submodule.blobs(blob.id)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+lazy import json
 
 from archlint.common.records import NamedTuple
 
@@ -186,8 +187,6 @@ def open_merge_requests(environment: Mapping[str, str]) -> list[tuple[str, str]]
 
 def event_value(environment: Mapping[str, str], keys: str) -> str:
     """Return the text at the dotted keys of GitHub's event, or "" if the event or that text is missing."""
-    import json
-
     try:
         with open(environment["GITHUB_EVENT_PATH"], encoding="utf-8") as stream:
             value = json.load(stream)

@@ -7,16 +7,13 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
 from pathlib import Path
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass
 from archlint.files.boundary import GIT, contains, is_second_worktree, reject_link_out, root_of, why_outside
 from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
 from archlint.files.tree import DISK, Tree
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.files.gitignore import Exclusion
+lazy from archlint.files.gitignore import Exclusion
 
 SUFFIXES = ("archlint.yaml", "archlint.yml")
 _ENDINGS = tuple(f".{suffix}" for suffix in SUFFIXES)

@@ -9,8 +9,8 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
 from pathlib import Path
 
-from archlint.files.errors import UsageError
 from archlint.common.records import dataclass
+from archlint.files.errors import UsageError
 
 _HOOK_VARIABLES = frozenset({"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_PREFIX"})
 """Variables that git sets for its hooks. They describe the hook's folder, so they must not reach our calls of git."""

@@ -6,9 +6,9 @@ import os
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
+from archlint.common.records import dataclass
 from archlint.files.paths import decode_paths
 from archlint.files.tree import DISK
-from archlint.common.records import dataclass
 
 FILE = ".gitignore"
 

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING
 
 from archlint.files import ci
 from archlint.files.errors import UsageError
-
-if TYPE_CHECKING:
-    from archlint.files.git import Repository
+lazy from archlint.files.branch_builds import (
+    base_of_branch,
+    commit_before_build,
+    is_default_branch,
+    long_lived_branch,
+    parent_branch,
+)
+lazy from archlint.files.git import Repository
 
 _PIPELINES = ("CI", "TF_BUILD")
 """Azure Pipelines sets only the second."""
@@ -77,8 +81,6 @@ def base_of_hook(repository: Repository, environment: Mapping[str, str]) -> str:
 
 def _base_of_own_commits(repository: Repository) -> str:
     """Return the branch that HEAD starts from, or "" if there is none or HEAD adds no commit to it."""
-    from archlint.files.branch_builds import parent_branch
-
     default = repository.default_branch_name()
     if default is None:
         return ""
@@ -98,8 +100,6 @@ def base_of_gate(repository: Repository, environment: Mapping[str, str]) -> str:
     if base := _base_of_pull_request(environment, PASS_BASE):
         _reject_other_checkout(repository, environment)
         return "HEAD" if is_hook(environment) else base
-    from archlint.files.branch_builds import base_of_branch, commit_before_build
-
     build = ci.build_of(environment)
     if before := commit_before_build(repository, build):
         return before
@@ -119,8 +119,6 @@ def _default_branch(repository: Repository) -> str:
 
 def may_have_no_commits(repository: Repository, environment: Mapping[str, str]) -> bool:
     """Return whether CI builds a branch other than the default one. A new branch has no commits of its own."""
-    from archlint.files.branch_builds import is_default_branch
-
     build = ci.build_of(environment)
     return bool(build.branch) and not is_default_branch(repository, build)
 
@@ -135,8 +133,6 @@ def is_trusted_change(repository: Repository, environment: Mapping[str, str], *,
         return has_terminal or is_hook(environment) or _is_run_by_git(environment)
     if ci.is_merge_queue(environment) or ci.is_from_own_repository(environment):
         return True
-    from archlint.files.branch_builds import long_lived_branch
-
     return bool(long_lived_branch(repository, ci.build_of(environment)))
 
 

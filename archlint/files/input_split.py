@@ -5,17 +5,13 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator, Sequence
 from functools import cache, partial
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass, replace
 from archlint.files.boundary import contains
-from archlint.files.discovery import READ_AT_MOST, is_manifest
+from archlint.files.discovery import READ_AT_MOST, Source, is_manifest
 from archlint.files.live_manifests import has_from_none, is_live, paths_in_from
 from archlint.knowledge.words import word_list
-from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.files.discovery import Source
-    from archlint.files.revision import Revision
+lazy from archlint.files.revision import Revision
 
 
 @dataclass(frozen=True, slots=True)

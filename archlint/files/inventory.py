@@ -4,12 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence, Set
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.files.gitignore import Rules
+lazy from archlint.files.gitignore import Rules
 
 Role = Literal[
     "deploys", "describes", "unread", "other-environment", "development", "tests", "examples", "generated", "vendored",

@@ -5,15 +5,12 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
 import archlint
 from archlint.files import STARTED
 from archlint.files.disk_cache import digest
 from archlint.version import VERSION
-
-if TYPE_CHECKING:
-    from archlint.files.gitignore import Rules
+lazy from archlint.files.gitignore import Rules
 
 
 def exclusion_key(exclude: Iterable[Rules]) -> str:

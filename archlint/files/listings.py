@@ -10,9 +10,9 @@ from hashlib import sha256
 from unicodedata import normalize
 from zlib import crc32
 
+from archlint.common.records import dataclass
 from archlint.files.links import may_name_a_folder, target_in_text
 from archlint.files.tree import Tree
-from archlint.common.records import dataclass
 
 ListedName = tuple[str, str, bool]
 """A folder, a name in it, and whether that is a folder itself and no link."""

@@ -10,6 +10,7 @@ from archlint.files.paths import with_slashes
 from archlint.manifest.manifest import is_detached, reads_files
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.reader import read
+lazy from archlint.manifest.pasted.recognising import find_pasted, without_pasted
 
 _MAY_BE_FROM = re.compile(r"^(?:from:|(?![\w-]+:|[\s#-]|\Z))", re.MULTILINE)
 """Matches the key `from` at the start of a line, or a top-level key that is written in an unusual way."""
@@ -37,8 +38,6 @@ def _tree_of(source: Source) -> dict[str, Any] | None:
     document = read(source.content, source.name)
     if document.data is not None:
         return document.data
-    from archlint.manifest.pasted.recognising import find_pasted, without_pasted
-
     return without_pasted(document, find_pasted(document)).data
 
 

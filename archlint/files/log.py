@@ -6,6 +6,9 @@ import sys
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
+lazy import logging
+
+lazy from archlint.manifest.text.credentials import without_credentials
 
 LOGGER = "archlint"
 
@@ -15,12 +18,8 @@ def debug(message: str, *arguments: object) -> None:
     # If nothing has imported `logging`, there is no handler. So a plain run does not pay for that import.
     if "logging" not in sys.modules:
         return
-    import logging
-
     logger = logging.getLogger(LOGGER)
     if logger.isEnabledFor(logging.DEBUG):
-        from archlint.manifest.text.credentials import without_credentials
-
         logger.debug("%s", without_credentials(message % arguments))
 
 

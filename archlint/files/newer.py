@@ -4,15 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.files.checkout import Checkout
 from archlint.files.git import HEAD, SUBMODULE
 from archlint.files.overlay import File, Node, Overlay
 from archlint.files.tree import DISK, Tree
-
-if TYPE_CHECKING:
-    from archlint.files.sparse import SparseFiles
+lazy from archlint.files.sparse import SparseFiles, left_out
 
 
 class HeadRevision:
@@ -62,8 +59,6 @@ class HeadRevision:
         """Return what a sparse checkout leaves out, or None if all is checked out."""
         if not self.checkout.index.skipped:
             return None
-        from archlint.files.sparse import left_out
-
         return left_out(self.checkout, set(self.checkout.changed_since(self._base or HEAD)))
 
     @cached_property

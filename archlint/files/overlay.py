@@ -8,8 +8,8 @@ import unicodedata
 from collections.abc import Callable, Mapping
 from pathlib import PurePath
 
-from archlint.files.tree import DISK, Kind, Tree
 from archlint.common.records import dataclass
+from archlint.files.tree import DISK, Kind, Tree
 
 _MAX_LINKS = 40
 

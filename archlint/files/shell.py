@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+lazy import shlex
 
 _PLAIN_ON_WINDOWS = re.compile(r"[\w%+=:./\\-]+")
 _BACKSLASHES_BEFORE_QUOTE = re.compile(r'(?<!\\)(\\++)(?="|\Z)')
@@ -14,8 +15,6 @@ def shell_words(*words: str) -> str:
     is_git_bash = "MSYSTEM" in os.environ
     if os.name == "nt" and not is_git_bash:
         return " ".join(map(_quote_for_windows, words))
-    import shlex
-
     return shlex.join(words)
 
 

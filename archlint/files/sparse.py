@@ -6,12 +6,12 @@ import os
 import posixpath
 from collections.abc import Collection, Iterable, Iterator
 
+from archlint.common.records import dataclass
 from archlint.files.blobs import BlobReader, node_of, parent_folders
 from archlint.files.checkout import Checkout
 from archlint.files.discovery import is_discovered
 from archlint.files.git import SUBMODULE, Blob
 from archlint.files.overlay import Folder, Node
-from archlint.common.records import dataclass
 
 _FILES_IN_BATCH = 256
 _CONFIGURATIONS = ("archlint.toml", ".archlint-baseline.json")

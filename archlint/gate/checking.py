@@ -4,25 +4,24 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
+from archlint.engine.suppression.admission import Admission, Admits, admit_all
+from archlint.files.discovery import Source
 from archlint.gate.diff.classified_edits import ClassifiedEdits
 from archlint.gate.matching.pairing import ElementPairing
 from archlint.gate.revision_pair import EditedCopies, RevisionPair
 from archlint.gate.snapshots.manifest_facts import ManifestChanges
 from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.gate.snapshots.rewriting import Rewrite, rewritten_sources
-from archlint.engine.suppression.admission import Admission, Admits, admit_all
-from archlint.files.discovery import Source
 from archlint.manifest.text.decoding import decode
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.gate.context import GateContext, SnapshotInput
-    from archlint.gate.snapshots.added_loads import JoinedSystems
-    from archlint.engine.request import Request
-    from archlint.files.revision import Difference
-    from archlint.manifest.text.reader import OriginOverride
+lazy from archlint.engine.request import Request
+lazy from archlint.files.revision import Difference
+lazy from archlint.gate.context import GateContext, SnapshotInput
+lazy from archlint.gate.diff.edited_origins import origin_overrides
+lazy from archlint.gate.snapshots.added_loads import JoinedSystems, may_be_measured
+lazy from archlint.gate.snapshots.unapplied import unapplied_paths
+lazy from archlint.manifest.text.reader import OriginOverride
 
 SnapshotChecker = Callable[[Sequence[Source], "Request", Admits], RevisionSnapshot]
 
@@ -63,8 +62,6 @@ def check_revisions(
     head = _check_with_added_loads((head_request, head_sources), joined, check_snapshot, admission.classify)
     # A path that only one revision's roots apply must not count as a root of its own in the other, so start again.
     if _may_apply_other_paths(base, head):
-        from archlint.gate.snapshots.unapplied import unapplied_paths
-
         in_base, in_head = unapplied_paths(base, head)
         if in_base or in_head:
             context = context.with_input(replace(context.request, unapplied=in_head), head_sources)
@@ -116,11 +113,9 @@ def _may_apply_other_paths(base: RevisionSnapshot, head: RevisionSnapshot) -> bo
 def _origin_overrides(edits: ClassifiedEdits) -> tuple[OriginOverride, ...]:
     head = edits.pairing.head
     edited = set(head.sources).difference(edits.pairing.base.sources)
-    # Searching the text first avoids parsing and the import below in most runs.
+    # Searching the text first avoids parsing and an import in most runs.
     if not any("origins" in decode(source.content)[0] for source in edited):
         return ()
-    from archlint.gate.diff.edited_origins import origin_overrides
-
     return origin_overrides(edits)
 
 
@@ -128,12 +123,10 @@ def _joined_systems(base_input: SnapshotInput, head_input: SnapshotInput) -> Joi
     """Return the systems whose loads the change may raise, or None for a single system without a measured load."""
     request, sources = head_input
     touched = [source for source in (*base_input[1], *sources) if source.name in request.others.touched]
-    # A measured load needs `origins`. Searching the text first avoids the import below in most runs.
+    # A measured load needs `origins`. Searching the text first avoids an import in most runs.
     has_origins = any("origins" in decode(source.content)[0] for source in touched)
     if len(sources) < 2 and not has_origins:
         return None
-    from archlint.gate.snapshots.added_loads import JoinedSystems, may_be_measured
-
     return JoinedSystems(base_input, head_input) if len(sources) > 1 or any(map(may_be_measured, touched)) else None
 
 

@@ -3,24 +3,31 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import NamedTuple
 from archlint.engine.changed_code import changes_code
+from archlint.files.discovery import Source, may_cite_code
 from archlint.gate.change_checks.hidden_findings import hidden_risks
 from archlint.gate.change_checks.repeated_findings import without_repeated_findings
 from archlint.gate.change_checks.runs import with_runs
 from archlint.gate.checking import SnapshotChecker, check_revisions
 from archlint.gate.deciding.new_findings import NewFindings
-from archlint.files.discovery import Source, may_cite_code
 from archlint.plugin import Trait
-from archlint.common.records import NamedTuple
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.code_notes import CodeNote
-    from archlint.engine.findings.results import Caution, FileVerdict, Report, ReportedFinding
-    from archlint.gate.context import GateContext, SnapshotInput
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.files.revision import Difference
+lazy from archlint.engine.findings.code_notes import CodeNote
+lazy from archlint.engine.findings.results import Caution, FileVerdict, Report, ReportedFinding
+lazy from archlint.files.revision import Difference
+lazy from archlint.gate.cautions.blocking import replaced_stores, without_advised_claims
+lazy from archlint.gate.change_checks.advised_weakenings import without_advised_weakenings
+lazy from archlint.gate.change_checks.dropped_inputs import dropped_inputs
+lazy from archlint.gate.change_checks.lost_consumers import lost_consumers
+lazy from archlint.gate.change_checks.lost_publishers import lost_publishers
+lazy from archlint.gate.change_checks.manifest_findings import ManifestFindings
+lazy from archlint.gate.change_checks.stopped_services import stopped_services
+lazy from archlint.gate.code.review import review_code
+lazy from archlint.gate.context import GateContext, SnapshotInput
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.suppression.existing_suppressions import with_existing_suppressions
+lazy from archlint.gate.suppression.one_edit import with_joined_findings
 
 
 class HeadFindings(NamedTuple):
@@ -46,26 +53,18 @@ def compare(
     report = _with_change_checks(change.head.report, new_findings)
     cautions: tuple[Caution, ...] = ()
     if any(Trait.WEAKENING in finding.traits for finding in report.findings):
-        from archlint.gate.change_checks.advised_weakenings import without_advised_weakenings
-
         report, cautions = without_advised_weakenings(report, change)
     code_notes: tuple[CodeNote, ...] = ()
     unchecked_code: tuple[FileVerdict, ...] = ()
     if _needs_code_review(context, base_input[1]):
-        from archlint.gate.code.review import review_code
-
         review = review_code(new_findings, report)
         report = with_runs(report, review.runs)
         code_notes = review.notes
         unchecked_code = review.unchecked_files
     if any(map(_involves_suppression, report.with_subsumed)):
-        from archlint.gate.suppression.existing_suppressions import with_existing_suppressions
-
         report = with_existing_suppressions(report, new_findings)
     report = without_repeated_findings(report, new_findings)  # only now are all new findings known
     if change.head.drafts:
-        from archlint.gate.suppression.one_edit import with_joined_findings
-
         report = with_joined_findings(report, new_findings)
     return HeadFindings(report, new_findings, code_notes, unchecked_code, cautions)
 
@@ -79,28 +78,16 @@ def _with_change_checks(report: Report, new_findings: NewFindings) -> Report:
     change = new_findings.change
     report = with_runs(report, hidden_risks(change))
     if _may_drop_inputs(change):
-        from archlint.gate.change_checks.dropped_inputs import dropped_inputs
-
         report = with_runs(report, dropped_inputs(change))
     if any(edit.effect for edit in change.edits.declared):
-        from archlint.gate.change_checks.manifest_findings import ManifestFindings
-
         report = with_runs(report, ManifestFindings(new_findings).runs())
     if change.edits.declared or any(Trait.REJECTED_UPDATE in finding.traits for finding in report.findings):
-        from archlint.gate.cautions.blocking import replaced_stores, without_advised_claims
-
         report = with_runs(without_advised_claims(report, change), replaced_stores(new_findings))
     if change.edits.may_end_a_consume:
-        from archlint.gate.change_checks.lost_consumers import lost_consumers
-
         report = with_runs(report, lost_consumers(change, report.findings))
     if change.edits.pairs_with_stopped_service:
-        from archlint.gate.change_checks.stopped_services import stopped_services
-
         report = with_runs(report, stopped_services(change))
     if change.joined is not None:
-        from archlint.gate.change_checks.lost_publishers import lost_publishers
-
         report = with_runs(report, lost_publishers(change, change.joined))
     return report
 

@@ -4,19 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import cache, cached_property
-from typing import TYPE_CHECKING, Final, Generic, TypeVar
+from typing import Final, Generic, TypeVar
 
-from archlint.gate.diff.lines import ChangedFile
-from archlint.files.discovery import shown_path
-from archlint.files.base_manifests import base_manifests
 from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.request import Request
-    from archlint.files.discovery import Source
-    from archlint.files.inventory import ProductionPair
-    from archlint.files.revision import Difference, Revision
+from archlint.files.base_manifests import read_base_manifests
+from archlint.files.discovery import Source, shown_path
+from archlint.gate.diff.lines import ChangedFile
+lazy from archlint.engine.configuration.settings import SettingsOf
+lazy from archlint.engine.request import Request
+lazy from archlint.files.inventory import ProductionPair
+lazy from archlint.files.revision import Difference, Revision
 
 SnapshotInput = tuple["Request", Sequence["Source"]]
 _Base_co = TypeVar("_Base_co", bound="Difference", covariant=True)
@@ -76,7 +73,7 @@ def input_for_base(revision: Revision, sources: Sequence[Source], request: Reque
     # Before the first commit, or with the stand-in manifest of `--from`, git has no base manifests to read.
     if revision.commit and request.stand_in is None:
         own_names = [source.name for source in sources if not source.is_other]
-        committed = base_manifests(revision, request.places, request.exclude, own_names)
+        committed = read_base_manifests(revision, request.places, request.exclude, own_names)
         base_manifests = [source for source in committed if source.name not in request.others.replaced]
         sources = [*base_manifests, *request.others.copies]
     # An additional environment, such as another region, is only checked for the manifests that have it.

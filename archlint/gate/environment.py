@@ -7,9 +7,12 @@ decide which of its findings are ignored.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.notes import Note
+from archlint.common.records import replace
 from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.suppression.marking import Suppressor, suppressed
+from archlint.files.log import debug
 from archlint.gate.comparison import HeadFindings, compare
 from archlint.gate.context import GateContext, input_for_base
 from archlint.gate.explaining import explained
@@ -17,19 +20,22 @@ from archlint.gate.file_coverage.notes import existing_notes
 from archlint.gate.result import EnvironmentResult
 from archlint.gate.summary import summarise
 from archlint.gate.suppression.new_ignores import ChangeSuppressions
-from archlint.engine.suppression.marking import Suppressor, suppressed
-from archlint.files.log import debug
-from archlint.common.notes import Note
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.other_systems import UnreadSystem
-    from archlint.engine.findings.results import FileVerdict, Report, UncheckedFinding
-    from archlint.gate.checking import SnapshotChecker
-    from archlint.gate.deciding.new_findings import NewFindings
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.engine.suppression.baseline import Baseline
-    from archlint.files.revision import Revision
+lazy from archlint.engine.findings.other_systems import UnreadSystem
+lazy from archlint.engine.findings.results import FileVerdict, Report, UncheckedFinding
+lazy from archlint.engine.reporting.advice import with_replaced_findings
+lazy from archlint.engine.suppression.baseline import Baseline
+lazy from archlint.engine.suppression.baseline_match import BaselineMatch
+lazy from archlint.files.revision import Revision
+lazy from archlint.gate.asking.open_questions import certain_fixes, open_questions
+lazy from archlint.gate.checking import SnapshotChecker
+lazy from archlint.gate.deciding.edit_groups import EditGroups
+lazy from archlint.gate.deciding.new_findings import NewFindings
+lazy from archlint.gate.file_coverage.overridden_leases import overridden_lease_notes
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.suppression.edit_ignores import EditIgnores
+lazy from archlint.gate.suppression.suggested_ignores import with_needed_ignores
+lazy from archlint.gate.teams.attribution import CrossSystemAttribution
+lazy from archlint.gate.teams.unread_systems import may_harm
 
 _COMPARING = "comparing %s (%s) with the working tree: %d files differ"
 
@@ -62,8 +68,6 @@ def compare_environment(
     # 7. Ask for the facts that the change leaves open. A manifest only answers for the primary environment.
     unanswered: tuple[FileVerdict, ...] = ()
     if context.is_primary and not summary.has_same_systems:
-        from archlint.gate.asking.open_questions import certain_fixes, open_questions
-
         unanswered = open_questions(head, other_parents)
         summary = summary._replace(fixed=certain_fixes(summary.fixed, unanswered))
     # 8. Name the errors and faults of the base, and tell the notes that it had too.
@@ -88,8 +92,6 @@ def _with_risks_of_other_teams(head: HeadFindings) -> HeadFindings:
     joined = head.new_findings.change.joined
     if joined is None:
         return head
-    from archlint.gate.teams.attribution import CrossSystemAttribution
-
     attribution = CrossSystemAttribution(head.new_findings, joined)
     return head._replace(
         new_findings=head.new_findings.including(filter(attribution.is_always_new, head.report.findings)),
@@ -110,8 +112,6 @@ def _attributed(head: HeadFindings) -> Report:
     joined = head.new_findings.change.joined
     if joined is None:
         return head.report
-    from archlint.gate.teams.attribution import CrossSystemAttribution
-
     return CrossSystemAttribution(head.new_findings, joined).attributed(head.report)
 
 
@@ -123,10 +123,6 @@ def _decided(report: Report, new_findings: NewFindings, baselines: Sequence[Base
     matches = _baseline_matches(baselines, report, new_findings)
     if not any(finding.elsewhere or new_findings.is_new(finding) for finding in report.unsuppressed):
         return _explained(suppressed(report, [*matches, suppressions, new_findings]), new_findings)
-    from archlint.gate.deciding.edit_groups import EditGroups
-    from archlint.gate.suppression.edit_ignores import EditIgnores
-    from archlint.gate.suppression.suggested_ignores import with_needed_ignores
-
     groups = EditGroups(report, change, new_findings.is_new)
     edit_ignores = EditIgnores(groups, change, suppressions.needed_ignore)
     # The first suppressor that fits is reported.
@@ -141,16 +137,12 @@ def _decided(report: Report, new_findings: NewFindings, baselines: Sequence[Base
 def _baseline_matches(baselines: Sequence[Baseline], report: Report, new_findings: NewFindings) -> list[Suppressor]:
     if not baselines:
         return []
-    from archlint.engine.suppression.baseline_match import BaselineMatch
-
     tree = new_findings.change.context.request.tree
     return [BaselineMatch(baseline, report, tree, has_new_harm=new_findings.has_new_harm) for baseline in baselines]
 
 
 def _explained(report: Report, new_findings: NewFindings) -> Report:
     if new_findings.change.context.request.block:
-        from archlint.engine.reporting.advice import with_replaced_findings
-
         report = with_replaced_findings(report)  # here, because merging keeps only one environment's subsumed findings
     return replace(report, findings=tuple(explained(finding, new_findings) for finding in report.findings))
 
@@ -191,8 +183,6 @@ def _notes_on_unchecked(findings: Iterable[UncheckedFinding]) -> list[Note]:
 def _notes_on_leases(change: RevisionPair) -> Iterable[Note]:
     if not any(draft.layers.declared_links for draft in change.head.drafts.values()):
         return ()
-    from archlint.gate.file_coverage.overridden_leases import overridden_lease_notes
-
     return overridden_lease_notes(change.drafted_systems)
 
 
@@ -202,6 +192,4 @@ def _needed_systems(change: RevisionPair) -> tuple[UnreadSystem, ...]:
     linked = [unread for unread in others.unread if not unread.linked_to.isdisjoint(others.touched)]
     if not linked:
         return ()
-    from archlint.gate.teams.unread_systems import may_harm
-
     return tuple(unread for unread in linked if may_harm(change.edits, unread))

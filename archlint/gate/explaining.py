@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-from archlint.engine.findings.results import FindingRemark, with_first_remarks
+from archlint.common.records import replace
+from archlint.engine.findings.results import FindingRemark, ReportedFinding, with_first_remarks
 from archlint.gate.deciding.reasons import documented_risks_of
 from archlint.plugin import WARNING
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.deciding.new_findings import NewFindings
-    from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.attribution.rollback_advice import with_rollback, with_rollback_of_edited_key
+lazy from archlint.gate.deciding.new_findings import NewFindings
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.spread.remarks import remarks_on
 
 
 def explained(finding: ReportedFinding, new_findings: NewFindings) -> ReportedFinding:
@@ -33,8 +30,6 @@ def _with_revert_advice(finding: ReportedFinding, change: RevisionPair) -> Repor
     # The Fix for another team's system already begins with that advice.
     if not finding.edits or finding.elsewhere:
         return finding
-    from archlint.gate.attribution.rollback_advice import with_rollback, with_rollback_of_edited_key
-
     if finding.code in change.codes_of_changes:
         return with_rollback_of_edited_key(finding)
     is_added = change.matching.pair(finding.system).is_added(finding.component)
@@ -43,8 +38,6 @@ def _with_revert_advice(finding: ReportedFinding, change: RevisionPair) -> Repor
 
 def _with_new_harm(finding: ReportedFinding, new_findings: NewFindings) -> ReportedFinding:
     """Return an existing finding with its new harm and the edits behind that, even if it is suppressed."""
-    from archlint.gate.spread.remarks import remarks_on
-
     remarks = remarks_on(new_findings.newly_affected(finding))
     edits = new_findings.change.with_edits(replace(finding, suppressed=None)).edits
     return with_first_remarks(replace(finding, edits=edits), *map(FindingRemark, remarks))

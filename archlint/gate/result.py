@@ -3,31 +3,28 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
-from archlint.engine.findings.results import Since
-from archlint.files.git import HEAD
 from archlint.common.records import NamedTuple, dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.code_notes import CodeNote
-    from archlint.engine.findings.listed_edits import ListedEdit
-    from archlint.engine.findings.other_systems import UnreadSystem
-    from archlint.engine.findings.results import (
-        Caution,
-        DatedWaiver,
-        Edit,
-        FileVerdict,
-        Report,
-        ReportedFinding,
-        UncheckedFinding,
-    )
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-    from archlint.engine.request import Request
-    from archlint.files.inventory import ProductionPair
-    from archlint.files.revision import Revision
-    from archlint.common.notes import Note
+from archlint.engine.findings.results import (
+    Caution,
+    DatedWaiver,
+    Edit,
+    FileVerdict,
+    Report,
+    ReportedFinding,
+    Since,
+    UncheckedFinding,
+)
+from archlint.files.git import HEAD
+lazy from archlint.common.notes import Note
+lazy from archlint.engine.findings.code_notes import CodeNote
+lazy from archlint.engine.findings.listed_edits import ListedEdit
+lazy from archlint.engine.findings.other_systems import UnreadSystem
+lazy from archlint.engine.request import Request
+lazy from archlint.files.inventory import ProductionPair
+lazy from archlint.files.revision import Revision
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 
 class ChangeSummary(NamedTuple):

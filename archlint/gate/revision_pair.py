@@ -4,31 +4,28 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import cache
-from typing import TYPE_CHECKING, Final, TypeVar, cast
+from typing import Final, TypeVar, cast
 
+from archlint.common.records import NamedTuple, replace
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
 from archlint.gate.diff.classified_edits import ClassifiedEdit, ClassifiedEdits
 from archlint.gate.diff.coverage_diff import CoverageDiff
 from archlint.gate.diff.listing import EditList
 from archlint.gate.matching.findings import FindingMatches
 from archlint.gate.matching.pairing import ElementPairing
-from archlint.gate.snapshots.revision_snapshot import system_of
-from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
+from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot, system_of
 from archlint.manifest.text.tree import value_at
-from archlint.common.records import NamedTuple, replace
 from archlint.version import BUILT_IN
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.attribution.causes import CauseFinder
-    from archlint.gate.attribution.reverting import LinkWithOthers
-    from archlint.gate.context import GateContext
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.snapshots.added_loads import JoinedSystems
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-    from archlint.gate.snapshots.rewriting import Rewrite
-    from archlint.files.revision import Difference
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.files.revision import Difference
+lazy from archlint.gate.attribution.causes import CauseFinder
+lazy from archlint.gate.attribution.reverting import LinkWithOthers, RevertTrials
+lazy from archlint.gate.context import GateContext
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.snapshots.added_loads import JoinedSystems
+lazy from archlint.gate.snapshots.rewriting import Rewrite
 
 _MOST_TRIED = 20
 _Analysis = TypeVar("_Analysis")
@@ -113,9 +110,6 @@ class RevisionPair:
 
     def find_causes(self, system: str, link: LinkWithOthers | None = None) -> CauseFinder:
         """Return the edits of one system, in the changed files that a draft has read. `link` is for their trials."""
-        from archlint.gate.attribution.causes import CauseFinder
-        from archlint.gate.attribution.reverting import RevertTrials
-
         context = self.context
         drafts = (*self.base.drafts.values(), *self.head.drafts.values())
         read_files = {name for draft in drafts for name in draft.files}

@@ -4,9 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
-from archlint.engine.findings.results import FileVerdict
+from archlint.common.notes import Note
+from archlint.common.phrases import listed_names
+from archlint.common.records import NamedTuple, replace
+from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
+from archlint.engine.suppression.admission import admit_all
+from archlint.engine.teams.coverage import with_others_named
+from archlint.files.live_manifests import is_live
+from archlint.files.log import stage
 from archlint.gate.context import GateContext, input_for_base
 from archlint.gate.environment import compare_environment
 from archlint.gate.file_coverage.coverage import FileCoverage
@@ -14,22 +20,23 @@ from archlint.gate.file_coverage.notes import changed_policy, gate_notes, notes_
 from archlint.gate.file_coverage.unchecked_files import verdicts_on_unread_files, verdicts_without_base
 from archlint.gate.result import ComparedEnvironments, EnvironmentResult, GateResult, build_report
 from archlint.gate.snapshots.base_errors import with_base_errors_corrected
-from archlint.engine.suppression.admission import admit_all
-from archlint.engine.teams.coverage import with_others_named
-from archlint.files.live_manifests import is_live
-from archlint.files.log import stage
-from archlint.common.notes import Note
-from archlint.common.phrases import listed_names
-from archlint.common.records import NamedTuple, replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.gate.checking import SnapshotChecker
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-    from archlint.engine.request import Request
-    from archlint.engine.suppression.baseline import Baseline
-    from archlint.files.discovery import Source
-    from archlint.files.revision import Revision
+lazy from archlint.engine.request import Request
+lazy from archlint.engine.suppression.baseline import Baseline
+lazy from archlint.files.discovery import Source
+lazy from archlint.files.revision import Revision
+lazy from archlint.gate.checking import SnapshotChecker
+lazy from archlint.gate.configuration.configuration_changes import configuration_change
+lazy from archlint.gate.environments.comparison import compare_environments
+lazy from archlint.gate.environments.merging import merge
+lazy from archlint.gate.file_coverage.base_files import verdicts_on_orphans, verdicts_with_base_files
+lazy from archlint.gate.file_coverage.broken_manifests import (
+    broken_manifests,
+    unchecked_citations,
+    without_broken_manifests,
+)
+lazy from archlint.gate.file_coverage.deployment_files import with_deployment_files
+lazy from archlint.gate.file_coverage.steps import with_steps
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 _Findings = tuple["ReportedFinding", ...]
 
@@ -49,10 +56,6 @@ def check_change(context: GateContext[Revision], engine: GateEngine) -> Report:
     # 2. Compare the other environments that the change touches, and merge the results.
     # 3. Give each changed deployment file a verdict.
     if context.revision.commit and any(map(is_live, (*default.base.sources, *context.sources))):
-        from archlint.gate.environments.comparison import compare_environments
-        from archlint.gate.environments.merging import merge
-        from archlint.gate.file_coverage.deployment_files import with_deployment_files
-
         compare = partial(_compare_and_try_fixes, engine=engine)
         environments = compare_environments(default, context, compare, _baselined(engine.baselines))
         result = with_deployment_files(merge(environments, context.sources), environments, context)
@@ -71,8 +74,6 @@ def check_change(context: GateContext[Revision], engine: GateEngine) -> Report:
     result = _with_other_systems(result, default, context.request)
     # 7. Add the step that ends "Incomplete". One `exclude` line covers all files, so this needs every verdict.
     if any(verdict.status == "not-judged" for verdict in result.files):
-        from archlint.gate.file_coverage.steps import with_steps
-
         result = result._replace(files=with_steps(result.files, context.request))
     # 8. Build the report, once.
     result = result._replace(report=result.report.with_first_notes((*notes_on_default_slo(default), *corrections)))
@@ -97,12 +98,6 @@ def _compare_default(context: GateContext[Revision], engine: GateEngine) -> _Def
         result = _compare(default_context, engine)
         # A run with a single manifest just fails on its errors.
         if len(context.sources) > 1 and context.request.stand_in is None:
-            from archlint.gate.file_coverage.broken_manifests import (
-                broken_manifests,
-                unchecked_citations,
-                without_broken_manifests,
-            )
-
             broken = broken_manifests(result, context)
             unchecked += unchecked_citations(broken, context)
             if readable := without_broken_manifests(broken, context):
@@ -128,8 +123,6 @@ def _verdicts_with_base_files(
         base = result.base.inventory
         head = result.head.inventory
         if not {*head.inputs, *head.of("deploys")} <= {*base.inputs, *base.of("deploys")}:
-            from archlint.gate.file_coverage.base_files import verdicts_on_orphans, verdicts_with_base_files
-
             sources = [source for source in context.sources if all(source.name in pair.manifests for pair in pairs)]
             own_context = context.for_environments(pairs, sources)
             yield from verdicts_on_orphans(result, own_context)
@@ -179,8 +172,6 @@ def _with_configuration_changes(
     has_skipped_configuration = configurations and configurations.left_out
     if not context.revision.commit or not (changed_files or has_skipped_configuration):
         return result._replace(report=report)
-    from archlint.gate.configuration.configuration_changes import configuration_change
-
     change = configuration_change(changed_files, report, default, context)
     return result._replace(
         report=change.report, files=(*result.files, *change.unchecked), switched_off=change.sentences

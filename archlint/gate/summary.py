@@ -5,23 +5,21 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Report, ReportedFinding, Suppressed, UncheckedFinding
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.gate.cautions.listing import cautions_of
 from archlint.gate.deciding.fixed_findings import FixedFindings
 from archlint.gate.deciding.new_findings import SUPPRESSOR_NAME, NewFindings
 from archlint.gate.deciding.reasons import RAISES_STAKES, REACHES_MORE_FLOWS, only_raises_stakes
 from archlint.gate.result import ChangeSummary
 from archlint.gate.suppression.waiver_dates import WaiverDates
-from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import WARNING
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.gate.comparison import HeadFindings
-    from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.comparison import HeadFindings
+lazy from archlint.gate.deciding.strain import Strain
+lazy from archlint.gate.revision_pair import RevisionPair
 
 _MAX_HIDING_EDITS = 2
 
@@ -113,8 +111,6 @@ def _fixed_findings(head: HeadFindings, revealed: Sequence[ReportedFinding]) -> 
     repaired = _repaired_findings(change)
     if not repaired:
         return
-    from archlint.gate.deciding.strain import Strain
-
     replacements = _possible_replacements(head, revealed)
     by_component = _by_component(replacements, change)
     # Findings on the change itself are left out, because `is_fixed` has already considered their weakenings.

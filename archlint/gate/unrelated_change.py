@@ -8,31 +8,31 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from archlint.engine.changed_code import changes_code
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.findings.results import Report, Since, Summary
-from archlint.gate.file_coverage.unread_files import unread_files
 from archlint.engine.registry.plugins import find_entry_points
 from archlint.engine.registry.selection import ALL, CORE
 from archlint.engine.request import Request, settings_finder
 from archlint.engine.teams.paths import other_paths
-from archlint.files.discovery import is_manifest
+from archlint.files.base_manifests import read_base_manifests
+from archlint.files.discovery import Source, is_manifest
 from archlint.files.live_manifests import is_live
 from archlint.files.log import debug
-from archlint.files.base_manifests import base_manifests
+from archlint.gate.file_coverage.unread_files import unread_files
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.reader import read
 from archlint.version import BUILT_IN
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from archlint.engine.configuration.search import Configuration
-    from archlint.engine.registry.registry import Registry
-    from archlint.files.discovery import Source
-    from archlint.files.revision import Revision
+lazy from archlint.engine.configuration.search import Configuration
+lazy from archlint.engine.configuration.settings import verify
+lazy from archlint.engine.registration import load_registry
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.engine.texts import validate_extension_blocks
+lazy from archlint.files.revision import Revision
+lazy from archlint.manifest.loading import load
+lazy from archlint.system.workspace import link
 
 _READ_IN_ANY_FOLDER = (*NAMES, PYPROJECT, ".gitignore", ".gitattributes", ".gitmodules")
 
@@ -50,8 +50,8 @@ def report_of_unrelated_change(request: Request) -> Report | None:
     places = request.places
     if not all(map(revision.holds, places)):
         return None  # git ignores a path, so it has no base version
-    own_manifests = base_manifests(revision, places, request.exclude, (), below_places=True)
-    manifests = base_manifests(revision, places, request.exclude, ())
+    own_manifests = read_base_manifests(revision, places, request.exclude, (), below_places=True)
+    manifests = read_base_manifests(revision, places, request.exclude, ())
     # A live manifest may read any file, as one that a deployment mounts. Only its cached draft knows which.
     if not own_manifests or any(is_live(manifest) or _has_ended_waiver(manifest, request) for manifest in manifests):
         return None
@@ -101,13 +101,8 @@ def _has_ended_waiver(manifest: Source, request: Request) -> bool:
 
 def _is_valid(manifest: Source, request: Request, revision: Revision) -> bool:
     """Return whether a manifest has no errors of its own: in its syntax, schema, references or `x-` blocks."""
-    from archlint.manifest.loading import load
-    from archlint.system.workspace import link
-
     files = [load(manifest.content, manifest.name)]
     if files[0].document.extensions:
-        from archlint.engine.texts import validate_extension_blocks
-
         files, _ = validate_extension_blocks(files, _registry(request, revision))
     workspace = link(files)
     return bool(workspace.systems) and not files[0].problems and not workspace.problems[manifest.name]
@@ -149,8 +144,6 @@ def _settings_load(request: Request, revision: Revision, configurations: Sequenc
     has_options = blocks_named_checks or any((request.select, request.extend_select, request.ignore, request.rules))
     if not has_plugins and not has_options and not any(configuration.files for configuration in configurations):
         return True
-    from archlint.engine.configuration.settings import verify
-
     registry = _registry(request, revision)
     settings_finder(request, registry)  # only to validate the command line's selectors
     for configuration in configurations:
@@ -159,6 +152,4 @@ def _settings_load(request: Request, revision: Revision, configurations: Sequenc
 
 
 def _registry(request: Request, revision: Revision) -> Registry:
-    from archlint.engine.registration import load_registry
-
     return load_registry(rules=request.rules, source=revision, deferred=True)

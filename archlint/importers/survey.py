@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence, Set
 
+from archlint.common.records import dataclass
 from archlint.files.inventory import Contents
 from archlint.files.reads import Recording
 from archlint.files.tree import Tree
@@ -18,7 +19,6 @@ from archlint.importers.selection.repository import Repository
 from archlint.importers.sources import gitops
 from archlint.importers.spelling import spell_values, spell_without_name
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass
 
 _SOURCES_OF_OBJECTS = frozenset({"kubernetes", "helm", "kustomize", "istio"})
 

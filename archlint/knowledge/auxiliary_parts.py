@@ -6,8 +6,8 @@ import re
 from functools import cache
 from typing import Literal
 
-from archlint.knowledge.parsing import rows_of
 from archlint.common.name_words import words_of_name
+from archlint.knowledge.parsing import rows_of
 
 PartKind = Literal["resource", "module", "chart", "base", "object", "value", "message", "file", "folder"]
 _MAX_NAME_LENGTH = 300

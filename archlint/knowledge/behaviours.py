@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping
 from types import MappingProxyType
 from typing import Any, Literal
 
-from archlint.knowledge.conditions import Condition, Setting, VersionRange
 from archlint.common.records import NamedTuple
+from archlint.knowledge.conditions import Condition, Setting, VersionRange
 
 BehaviourName = Literal[
     "spreads-over-zones",

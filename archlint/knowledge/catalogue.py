@@ -10,22 +10,33 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache, cached_property, reduce
 from os.path import lexists
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import Any, NoReturn
+lazy from difflib import get_close_matches
 
 from archlint.knowledge.errors import CatalogueError
-from archlint.knowledge.running import Running, run_as
+from archlint.knowledge.running import Names, Running, Variants, run_as
 from archlint.renamed_parameters import old_keyword
-
-if TYPE_CHECKING:
-    from archlint.knowledge.behaviours import BehaviourName, Behaviours
-    from archlint.knowledge.blocks.block import Block, Layer
-    from archlint.knowledge.facts import FailureRate, Law
-    from archlint.knowledge.planning.building import Planning
-    from archlint.knowledge.planning.capacity import Capacity
-    from archlint.knowledge.planning.latency import Latency
-    from archlint.knowledge.planning.price import PriceList
-    from archlint.knowledge.running import Names, Variants
-    from archlint.knowledge.technology import Limit, Technology
+lazy from archlint.knowledge.behaviours import BehaviourName, Behaviours, does
+lazy from archlint.knowledge.blocks.block import Block, Layer
+lazy from archlint.knowledge.blocks.building import build_block
+lazy from archlint.knowledge.blocks.names import CAPABILITIES
+lazy from archlint.knowledge.building import build_technology
+lazy from archlint.knowledge.combining import as_variant, extended
+lazy from archlint.knowledge.compiling import compiled
+lazy from archlint.knowledge.conditions import Setting
+lazy from archlint.knowledge.facts import FailureRate, Law, spelled
+lazy from archlint.knowledge.facts_building import build_failure_rate, build_law
+lazy from archlint.knowledge.generated.known_keys import SETTING_NAMES
+lazy from archlint.knowledge.generated.known_names import BEHAVIOURS, NAMES, VARIANTS
+lazy from archlint.knowledge.parsing import rows_of
+lazy from archlint.knowledge.planning.building import Planning, built_in_capacities, planning_data
+lazy from archlint.knowledge.planning.capacity import Capacity
+lazy from archlint.knowledge.planning.latency import Latency
+lazy from archlint.knowledge.planning.listed import listed_prices
+lazy from archlint.knowledge.planning.price import PriceList
+lazy from archlint.knowledge.reading import CatalogueFile
+lazy from archlint.knowledge.tables import behaviours_of, engines_of, names_of, setting_names
+lazy from archlint.knowledge.technology import Limit, Technology
 
 __all__ = ["SLUG", "Catalogue", "CatalogueError", "catalogue_with"]
 
@@ -78,8 +89,6 @@ class Catalogue:
     def as_run(self, running: Running) -> Technology | None:
         """Return a technology merged with the engines that it is built on, such as RDS with PostgreSQL. Cached."""
         if running.lineage not in self._as_run:
-            from archlint.knowledge.combining import as_variant
-
             technologies = [
                 technology for slug in running.lineage if (technology := self._technology(slug)) is not None
             ]
@@ -101,12 +110,8 @@ class Catalogue:
     @cached_property
     def setting_names(self) -> tuple[frozenset[str], tuple[str, ...]]:
         """Return the names of the settings of all technologies as they are compared, and the prefixes of variables."""
-        from archlint.knowledge.generated.known_keys import SETTING_NAMES
-
         rows = list(SETTING_NAMES.values())
         if self._custom_folders:
-            from archlint.knowledge.tables import setting_names
-
             rows += map(setting_names, self._custom_technologies())
         names = frozenset(name for names, _ in rows for name in names.split())
         return names, tuple(sorted({prefix for _, prefixes in rows for prefix in prefixes.split()}))
@@ -123,9 +128,6 @@ class Catalogue:
         """Return whether a technology, run this way, has a behaviour; None if mode, version or tier would decide."""
         key = running, behaviour, tier
         if key not in self._does:
-            from archlint.knowledge.behaviours import does
-            from archlint.knowledge.conditions import Setting
-
             setting = Setting(running.mode, running.version, tier)
             self._does[key] = does(behaviour, running.lineage, setting, self._behaviours)
         return self._does[key]
@@ -146,8 +148,6 @@ class Catalogue:
 
     def similar(self, name: str) -> tuple[str, ...]:
         """Return up to three slugs that a name contains, or that it may mean if misspelt; the most likely first."""
-        from difflib import get_close_matches  # only for a message: not part of a start
-
         # An entry with more than a slug names a variant, such as `rds-postgresql`.
         plain_names = sorted(known_name for known_name, entry in self._names.items() if len(entry) == 1)
         close = get_close_matches(name.partition("@")[0].lower(), plain_names, n=6, cutoff=0.8)  # some may be aliases
@@ -191,11 +191,6 @@ class Catalogue:
 
     def similar_capability(self, name: str) -> str | None:
         """Return the capability that a misspelt name may mean, or None."""
-        from difflib import get_close_matches
-
-        from archlint.knowledge.blocks.names import CAPABILITIES
-        from archlint.knowledge.facts import spelled
-
         by_spelling = {spelled(capability).replace("-", ""): capability for capability in CAPABILITIES}
         close = get_close_matches(spelled(name).replace("-", ""), by_spelling, n=1, cutoff=0.6)
         return by_spelling[close[0]] if close else None
@@ -210,15 +205,11 @@ class Catalogue:
     @cached_property
     def prices(self) -> PriceList:
         """Return the providers' list prices, overridden by an organisation's own."""
-        from archlint.knowledge.planning.listed import listed_prices
-
         return self._planning.prices if self._custom_prices else listed_prices()
 
     @property
     def capacities(self) -> tuple[Capacity, ...]:
         """Return how much one unit of each technology serves, as ranges for a first sizing."""
-        from archlint.knowledge.planning.building import built_in_capacities
-
         return self._planning.capacities if self._custom_prices else built_in_capacities()
 
     @property
@@ -229,20 +220,14 @@ class Catalogue:
     @cached_property
     def _planning(self) -> Planning:
         """Load the prices, capacities and latencies, with the custom price files applied."""
-        from archlint.knowledge.planning.building import planning_data
-
         return planning_data(self._custom_prices)
 
     @cached_property
     def _names(self) -> Names:
         """Return the table of all slugs and aliases, built-in and custom. Raises CatalogueError if aliases clash."""
         # Built-in names are in one table, so that looking up a name opens no other technology.
-        from archlint.knowledge.generated.known_names import NAMES
-
         if not self._custom_folders:
             return NAMES
-        from archlint.knowledge.tables import names_of
-
         names: dict[str, tuple[Any, ...]] = {**NAMES, **{slug: (slug,) for slug in self._custom_slugs}}
         for technology in self._custom_technologies():
             self._reject_alias_clashes(technology, names)
@@ -252,24 +237,16 @@ class Catalogue:
     @cached_property
     def _variants(self) -> Variants:
         """Return the table of the engines that each variant runs, built-in and custom."""
-        from archlint.knowledge.generated.known_names import VARIANTS
-
         if not self._custom_folders:
             return VARIANTS
-        from archlint.knowledge.tables import engines_of
-
         custom = ((technology.slug, engines_of(technology)) for technology in self._custom_technologies())
         return {**VARIANTS, **{slug: engines for slug, engines in custom if engines is not None}}
 
     @cached_property
     def _behaviours(self) -> Behaviours:
         """Return the table of behaviours. A custom file's statements replace the built-in ones for that behaviour."""
-        from archlint.knowledge.generated.known_names import BEHAVIOURS
-
         if not self._custom_folders:
             return BEHAVIOURS
-        from archlint.knowledge.tables import behaviours_of
-
         custom = {technology.slug: behaviours_of(technology) for technology in self._custom_technologies()}
         return {
             **BEHAVIOURS,
@@ -286,8 +263,6 @@ class Catalogue:
 
     def _reject_alias_clashes(self, technology: Technology, names: Names) -> None:
         """Raise CatalogueError if an alias already names another custom technology, or is a reserved name."""
-        from archlint.knowledge.parsing import rows_of
-
         for alias in technology.aliases:
             current_owner = names[alias][0] if alias in names else technology.slug
             # A built-in technology's alias may be taken over, unless it is reserved. That file has one name per row.
@@ -302,8 +277,6 @@ class Catalogue:
 
     def _fail(self, slug: str, message: str, name: str) -> NoReturn:
         """Raise CatalogueError at the field `name` in the last custom file of this slug."""
-        from archlint.knowledge.reading import CatalogueFile
-
         files = [file for folder in self._custom_folders for file in _yaml_files(folder) if file.stem == slug]
         CatalogueFile(files[-1]).root().fail(message, name)
 
@@ -319,9 +292,6 @@ class Catalogue:
         Later custom folders take precedence. A file with `extends` is merged onto the definition in an earlier folder
         or the built-in one; a file without it replaces them.
         """
-        from archlint.knowledge.building import build_technology
-        from archlint.knowledge.reading import CatalogueFile
-
         additions: list[Technology] = []
         for folder in reversed(self._custom_folders):
             file = folder / f"{slug}.yaml"
@@ -341,10 +311,6 @@ class Catalogue:
     def _did_you_mean(self, slug: str) -> str:
         """Return "; did you mean `slug`?" for a similar technology, or an empty text."""
         # This runs while a technology is read, so it must open none.
-        from difflib import get_close_matches
-
-        from archlint.knowledge.generated.known_names import NAMES
-
         alias_target = [NAMES[slug][0]] if slug in NAMES else []
         names = (*alias_target, *get_close_matches(slug, self.slugs(), n=2, cutoff=0.6))
         return next((f"; did you mean `{name}`?" for name in names if name != slug), "")
@@ -366,36 +332,22 @@ def _shared_catalogue() -> Catalogue:
 @cache
 def _built_in_technology(slug: str) -> Technology | None:
     """Return the built-in technology of a slug; None if it has no file."""
-    from archlint.knowledge.building import build_technology
-    from archlint.knowledge.compiling import compiled
-    from archlint.knowledge.reading import CatalogueFile
-
     file = _BUILT_IN / "technologies" / f"{slug}.yaml"
     return build_technology(CatalogueFile(file, compiled).root(), slug)[0] if lexists(file) else None
 
 
 @cache
 def _load_blocks(layer: Layer) -> tuple[Block, ...]:
-    from archlint.knowledge.blocks.building import build_block
-    from archlint.knowledge.reading import CatalogueFile
-
     return tuple(build_block(row, layer) for row in CatalogueFile(_BUILT_IN / "blocks" / _BLOCK_FILES[layer]).rows())
 
 
 @cache
 def _load_laws() -> tuple[Law, ...]:
-    from archlint.knowledge.facts_building import build_law
-    from archlint.knowledge.reading import CatalogueFile
-
     return tuple(build_law(row) for row in CatalogueFile(_BUILT_IN / "laws.yaml").rows())
 
 
 @cache
 def _load_failure_rates() -> tuple[FailureRate, ...]:
-    from archlint.knowledge.compiling import compiled
-    from archlint.knowledge.facts_building import build_failure_rate
-    from archlint.knowledge.reading import CatalogueFile
-
     return tuple(build_failure_rate(row) for row in CatalogueFile(_BUILT_IN / "failure_rates.yaml", compiled).rows())
 
 
@@ -403,8 +355,6 @@ def _combine_extensions(additions: list[Technology]) -> Technology | None:
     """Return the last technology of the list, extended by each earlier one in turn; None for an empty list."""
     if not additions:
         return None
-    from archlint.knowledge.combining import extended
-
     base = additions.pop()
     while additions:
         base = extended(base, additions.pop())

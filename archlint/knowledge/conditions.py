@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from fnmatch import fnmatchcase
 
-from archlint.knowledge.running import plain_mode
 from archlint.common.records import NamedTuple
+from archlint.knowledge.running import plain_mode
 
 _BOUND = re.compile(r"(>=|<=|>|<|==)?(\d+(?:\.\d+)*)")
 _VERSION = re.compile(r"v?(\d+(?:\.\d+)*)")

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Literal, get_args
 
-from archlint.knowledge.source import Confidence, Provenance, Source
 from archlint.common.records import dataclass
 from archlint.common.time_units import YEAR
+from archlint.knowledge.source import Confidence, Provenance, Source
 
 Element = Literal[
     "instance", "host", "disk", "rack", "power", "cooling", "building", "zone", "region", "provider",

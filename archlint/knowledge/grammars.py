@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from functools import cache
 
-from archlint.knowledge.parsing import rows_of
 from archlint.common.records import NamedTuple
+from archlint.knowledge.parsing import rows_of
 
 
 class Grammar(NamedTuple):

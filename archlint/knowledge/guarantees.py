@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from typing import Literal, get_args
 
+from archlint.common.records import NamedTuple
 from archlint.knowledge.blocks.names import Capability
 from archlint.knowledge.conditions import Condition
 from archlint.knowledge.source import Source
-from archlint.common.records import NamedTuple
 
 Use = Literal["reads", "replica-reads", "writes", "failovers", "messages", "publishes", "dead-letters"]
 """`messages` are what consumers get, `publishes` the way into the broker."""

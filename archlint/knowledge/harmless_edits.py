@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterable
 from functools import cache
 
-from archlint.knowledge.parsing import rows_of
 from archlint.common.name_words import words_of_name
 from archlint.common.records import NamedTuple
+from archlint.knowledge.parsing import rows_of
 
 
 class HarmlessEdit(NamedTuple):

@@ -9,8 +9,8 @@ import datetime
 from functools import cache
 from pathlib import Path
 
-from archlint.knowledge.parsing import parse, rows_of
 from archlint.common.records import dataclass
+from archlint.knowledge.parsing import parse, rows_of
 
 TABLE = Path(__file__).with_name("incidents.tsv")
 

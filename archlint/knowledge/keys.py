@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
 from typing import Literal
 
-from archlint.knowledge.conditions import VersionRange
 from archlint.common.records import NamedTuple
+from archlint.knowledge.conditions import VersionRange
 
 _SEPARATORS = re.compile(r"[._-]+")
 _MAX_CASE_SENSITIVE = 2

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from functools import cache
 
-from archlint.knowledge.parsing import rows_of
 from archlint.common.records import NamedTuple
+from archlint.knowledge.parsing import rows_of
 
 TIME_SCALES = (1, 1e-3, 60, 3600, 86_400)
 """The units that a bare number in code may have, in seconds."""

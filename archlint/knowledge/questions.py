@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from functools import cache
 
-from archlint.knowledge.parsing import rows_of
 from archlint.common.records import dataclass, replace
+from archlint.knowledge.parsing import rows_of
 
 NO_WORDS = "-"
 KNOWERS = ("code", "monitoring", "provider", "person")

@@ -9,9 +9,9 @@ from typing import Any, NoReturn
 
 import yaml
 
+from archlint.common.speedups.yaml_import import LOADER
 from archlint.knowledge.errors import CatalogueError
 from archlint.knowledge.parsing import parse
-from archlint.common.speedups.yaml_import import LOADER
 
 Steps = tuple[str | int, ...]
 

@@ -7,8 +7,8 @@ from enum import StrEnum
 from functools import cache
 from pathlib import Path
 
-from archlint.knowledge.reading import CatalogueFile, Record
 from archlint.common.records import dataclass
+from archlint.knowledge.reading import CatalogueFile, Record
 
 _PROVIDER_LISTS = ("key_in_params", "own_methods", "repeatable", "lookups", "balances", "full_amounts")
 _LIBRARY_LISTS = (

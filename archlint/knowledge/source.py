@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Literal, get_args
+from typing import Literal, get_args
 
 from archlint.common.records import NamedTuple
-
-if TYPE_CHECKING:
-    from archlint.knowledge.reading import Record
+lazy from archlint.knowledge.reading import Record
 
 Confidence = Literal["high", "medium", "low"]
 """Read in the source; derived from it or disputed; unverified. docs/reference/findings.md has the definitions."""

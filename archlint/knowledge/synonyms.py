@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from functools import cache
 
-from archlint.knowledge.parsing import rows_of
 from archlint.common.records import dataclass
+from archlint.knowledge.parsing import rows_of
 
 _EMPTY = "-"
 _REPLACED = "="

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from types import MappingProxyType
 from typing import Literal, get_args
 
+from archlint.common.records import NamedTuple
 from archlint.knowledge.behaviours import BehaviourName
 from archlint.knowledge.conditions import Condition as Condition
 from archlint.knowledge.conditions import Setting as Setting
@@ -21,7 +22,6 @@ from archlint.knowledge.measures import MEASURES, UNITS, Measure
 from archlint.knowledge.plans import Plans
 from archlint.knowledge.source import Confidence, Provenance
 from archlint.knowledge.source import Source as Source
-from archlint.common.records import NamedTuple
 
 LimitKind = Literal["hard", "quota", "default", "recommended", "tested", "sla", "price"]
 Deployment = Literal["single-az", "same-zone-standby", "multi-az"]

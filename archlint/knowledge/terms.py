@@ -6,8 +6,8 @@ import re
 from functools import cache
 from pathlib import Path
 
-from archlint.knowledge.reading import CatalogueFile, Record
 from archlint.common.records import dataclass
+from archlint.knowledge.reading import CatalogueFile, Record
 
 _SEPARATORS_AND_QUOTES = re.compile(r"[-_\s'\"`]")
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from archlint.common.records import dataclass
 from archlint.knowledge.languages import is_source_code, language_of
 from archlint.manifest.defaults import merge_defaults
 from archlint.manifest.origins import ORIGINS, elements_with_origins, place_of_origin, values_named
 from archlint.manifest.text.comments import all_comments
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
-from archlint.common.records import dataclass
 
 _DEFINITION = r" \(in (?!(?:\w*seconds|ms|minutes|hours|days)\))(?P<definition>[\w.]{1,200})\)"
 """`(in seconds)` is a remark."""

@@ -4,13 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from functools import partial
-from typing import TYPE_CHECKING
 
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, value_at
-
-if TYPE_CHECKING:
-    from archlint.manifest.text.reader import Document
+lazy from archlint.manifest.text.reader import Document
 
 _SECTION_OF = {"service": "services", "store": "datastores"}
 _CALLER_SECTIONS = ("services", "clients")

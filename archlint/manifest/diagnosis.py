@@ -5,6 +5,7 @@ This imports the models; `validation` comes here only with a manifest that is no
 
 from __future__ import annotations
 
+from archlint.common.records import dataclass, replace
 from archlint.manifest.corrections.corrector import Corrector
 from archlint.manifest.corrections.lines import with_fix_of_split, with_fixes
 from archlint.manifest.corrections.slots import MANIFEST
@@ -13,7 +14,6 @@ from archlint.manifest.manifest import reads_files
 from archlint.manifest.names import meant_topic, only_topic
 from archlint.manifest.text.problems import Correction, Path, Problem
 from archlint.manifest.text.reader import Document
-from archlint.common.records import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)

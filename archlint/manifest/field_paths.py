@@ -14,10 +14,11 @@ from collections.abc import Container, Iterator, Sequence
 from functools import lru_cache
 from typing import Any
 
-from archlint.manifest.text.problems import Path
-from archlint.manifest.text.tree import NAMING
 from archlint.common.phrases import closest_name
 from archlint.common.records import dataclass
+from archlint.manifest.text.problems import Path
+from archlint.manifest.text.tree import NAMING
+lazy from archlint.manifest.text.credentials import holds_credentials
 
 ELEMENT_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 """What a system, component or flow may be named."""
@@ -296,8 +297,6 @@ def _item_text(index: int, items: Any, ordinals: Ordinals) -> str:
 
 
 def _holds_credentials(name: str) -> bool:
-    from archlint.manifest.text.credentials import holds_credentials  # few names are more than a word
-
     return holds_credentials(name)
 
 

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Mapping
 from functools import lru_cache
 from types import MappingProxyType
 
-from archlint.manifest.grammar import BYTES, DURATIONS, SCALES, Dimension, decimal
 from archlint.common.time_units import DAY, HOUR, MINUTE, YEAR
+from archlint.manifest.grammar import BYTES, DURATIONS, SCALES, Dimension, decimal
 
 _SCALED_RATES = tuple((f"{scale}/s", factor) for scale, factor in SCALES.items())
 _DISPLAY_UNITS: Mapping[Dimension, tuple[tuple[str, float], ...]] = MappingProxyType(

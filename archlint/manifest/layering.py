@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, Protocol
 
+from archlint.common.records import replace
 from archlint.manifest.field_paths import format_route, item_name, target_holder, targets_of_link
 from archlint.manifest.layers import DEPLOYED, FROM, MISREAD, CopiedValue, Layers
 from archlint.manifest.matching import DraftNode, Matching, components_of
@@ -18,7 +19,6 @@ from archlint.manifest.origins import ORIGINS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.short_forms import COMPONENTS
 from archlint.manifest.text.tree import ABSENT, NAMING, value_at
-from archlint.common.records import replace
 
 _PROBES_KEY = "health_check"
 _TEAM_FIELDS = ("description", "owner", "tier", "staff_only")

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from archlint.manifest.text.problems import Path
 from archlint.common.records import dataclass, field
+from archlint.manifest.text.problems import Path
 
 FROM = "from"
 DEPLOYED = "deployed"

@@ -10,12 +10,12 @@ from decimal import Decimal
 from functools import partial
 from typing import Any
 
+from archlint.common.records import replace
 from archlint.manifest.manifest import Manifest
 from archlint.manifest.scaling import scale_loads
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import TreeCopy
 from archlint.manifest.validation import validate
-from archlint.common.records import replace
 
 
 class LoadMultiplier:

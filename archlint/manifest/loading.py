@@ -5,21 +5,21 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from itertools import pairwise
-from typing import TYPE_CHECKING
 
-from archlint.manifest.manifest import reads_files
+from archlint.common.records import dataclass, replace
+from archlint.manifest.manifest import Manifest, reads_files
 from archlint.manifest.text.problems import Path, Place, Problem, Related
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.short_forms import spelled_out
 from archlint.manifest.validation import Known, compiled, validate
-from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.manifest.corrections.tree import CorrectedTree
-    from archlint.manifest.manifest import Manifest
-    from archlint.manifest.overrides import Applied, OverrideError, Overrides
-    from archlint.manifest.pasted.answers import Join
-    from archlint.manifest.pasted.scanning import PastedLine
+lazy from archlint.manifest.corrections.tree import CorrectedTree
+lazy from archlint.manifest.diagnosis import diagnose, with_fix_of_null
+lazy from archlint.manifest.overrides import Applied, AssumedSpans, OverrideError, Overrides, apply_overrides
+lazy from archlint.manifest.pasted.answers import AnswerRecorder, Join, problem_of
+lazy from archlint.manifest.pasted.recognising import find_pasted, without_pasted
+lazy from archlint.manifest.pasted.scanning import PastedLine
+lazy from archlint.manifest.text.credentials import HIDDEN, names_a_secret, without_credentials
+lazy from archlint.manifest.text.typos import with_quotes, with_typos_named
 
 _QUOTED = r"`[^`]*`|(?<!\w)'[^']*'(?!\w)"
 _MAX_ADDED_QUOTES = 10
@@ -56,8 +56,6 @@ def load_document(document: Document, overrides: Overrides | None = None, known:
     loaded = _load_as_written(document, overrides, known)
     if loaded.manifest is not None or document.layers is not None:
         return loaded
-    from archlint.manifest.pasted.recognising import find_pasted, without_pasted
-
     # The file may be invalid only because lines such as `services.web.replicas: 2` were pasted from a report.
     pasted = find_pasted(document)
     return with_pasted_answers(without_pasted(document, pasted), pasted) if pasted else loaded
@@ -69,8 +67,6 @@ def with_pasted_answers(rest: Document, pasted: Sequence[PastedLine], join: Join
     If the rest is valid, the answers are tried out, so that each problem can say whether `--fix` would accept it. For a
     manifest that reads deployment files, this needs `join`, which merges it with them.
     """
-    from archlint.manifest.pasted.answers import AnswerRecorder, problem_of
-
     text_without_answers = rest.spans.text
     own_problems = _load_as_written(replace(rest, text=text_without_answers)).problems
     can_try = not own_problems and (join is not None or not reads_files(rest.data))
@@ -105,8 +101,6 @@ def _problems_of_unreadable(document: Document) -> tuple[Problem, ...]:
 
 def _with_more_quotes(document: Document) -> list[Document]:
     """Return the document, followed by versions that each fix one more syntax error by quoting a value."""
-    from archlint.manifest.text.typos import with_quotes
-
     versions = [document]
     while versions[-1].data is None and len(versions) <= _MAX_ADDED_QUOTES:
         places = [problem.place for problem in versions[-1].problems if problem.code == "MAN001"]
@@ -120,8 +114,6 @@ def _with_more_quotes(document: Document) -> list[Document]:
 
 
 def _load_with_overrides(document: Document, overrides: Overrides) -> Loaded:
-    from archlint.manifest.overrides import AssumedSpans, apply_overrides
-
     assert document.data is not None
     applied = apply_overrides(document.data, overrides)
     spans = AssumedSpans(document.spans, tuple(applied.changed))
@@ -147,8 +139,6 @@ def _reader_problems(document: Document) -> list[Problem]:
     """Return the problems of the YAML text, with a hint added for each key without a value."""
     if not document.nulls:
         return document.problems
-    from archlint.manifest.diagnosis import diagnose, with_fix_of_null
-
     tree = diagnose(document).tree
     nulls = frozenset(document.nulls)
     return [with_fix_of_null(problem, tree) if problem.path in nulls else problem for problem in document.problems]
@@ -159,8 +149,6 @@ def as_corrected(document: Document) -> tuple[Loaded, CorrectedTree] | None:
     document = _with_more_quotes(document)[-1]
     if document.data is None or reads_files(document.data) or _is_unreadable(document):
         return None
-    from archlint.manifest.diagnosis import diagnose
-
     diagnosis = diagnose(document)
     data = spelled_out(diagnosis.tree.data)
     try:
@@ -172,8 +160,6 @@ def as_corrected(document: Document) -> tuple[Loaded, CorrectedTree] | None:
 
 def _finish_problems(problems: list[Problem], document: Document) -> tuple[Problem, ...]:
     """Return the problems with their places in the text, without secrets, and sorted."""
-    from archlint.manifest.text.typos import with_typos_named
-
     placed = [_with_place(problem, document) for problem in problems]
     named = with_typos_named(placed, document.text, document.data)
     return tuple(sorted(map(without_secrets, named), key=_problem_sort_key))
@@ -181,8 +167,6 @@ def _finish_problems(problems: list[Problem], document: Document) -> tuple[Probl
 
 def without_secrets(problem: Problem) -> Problem:
     """Return the problem with credentials hidden, and also the value of a key such as `password`."""
-    from archlint.manifest.text.credentials import HIDDEN, names_a_secret, without_credentials
-
     message = without_credentials(problem.message)
     hint = without_credentials(problem.hint) if problem.hint else problem.hint
     is_secret = any(names_a_secret(str(step)) for step in _without_names(problem.path))

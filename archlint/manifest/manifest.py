@@ -6,40 +6,31 @@ it would hold a list, None where it would hold one thing.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from datetime import date
+from typing import Any
 
 from archlint.common.records import dataclass, field
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from archlint.manifest.models.changes import ChangeSpec
-    from archlint.manifest.models.components.brokers import BrokerSpec
-    from archlint.manifest.models.components.caches import CacheSpec
-    from archlint.manifest.models.components.clients import ClientSpec
-    from archlint.manifest.models.components.datastores import DatastoreSpec
-    from archlint.manifest.models.components.externals import ExternalSpec
-    from archlint.manifest.models.components.jobs import JobSpec
-    from archlint.manifest.models.components.networks import NetworkSpec
-    from archlint.manifest.models.components.services import ServiceSpec
-    from archlint.manifest.models.defaults import DefaultsSpec
-    from archlint.manifest.models.flows import FlowSpec
-    from archlint.manifest.models.guards import GuardSpec
-    from archlint.manifest.models.locks import LockSpec
-    from archlint.manifest.models.operations import OperationsSpec
-    from archlint.manifest.models.patterns import (
-        FilterSpec,
-        ProjectionSpec,
-        ReservationSpec,
-        ShadowSpec,
-        SnapshotSpec,
-    )
-    from archlint.manifest.models.system import SystemSpec
-    from archlint.manifest.models.teams import TeamSpec
-    from archlint.manifest.models.topology import TopologySpec
-    from archlint.manifest.models.transactions import TransactionSpec
-    from archlint.manifest.models.verification import VerificationSpec
-    from archlint.manifest.models.waivers import WaiverSpec
+lazy from archlint.manifest.models.changes import ChangeSpec
+lazy from archlint.manifest.models.components.brokers import BrokerSpec
+lazy from archlint.manifest.models.components.caches import CacheSpec
+lazy from archlint.manifest.models.components.clients import ClientSpec
+lazy from archlint.manifest.models.components.datastores import DatastoreSpec
+lazy from archlint.manifest.models.components.externals import ExternalSpec
+lazy from archlint.manifest.models.components.jobs import JobSpec
+lazy from archlint.manifest.models.components.networks import NetworkSpec
+lazy from archlint.manifest.models.components.services import ServiceSpec
+lazy from archlint.manifest.models.defaults import DefaultsSpec
+lazy from archlint.manifest.models.flows import FlowSpec
+lazy from archlint.manifest.models.guards import GuardSpec
+lazy from archlint.manifest.models.locks import LockSpec
+lazy from archlint.manifest.models.operations import OperationsSpec
+lazy from archlint.manifest.models.patterns import FilterSpec, ProjectionSpec, ReservationSpec, ShadowSpec, SnapshotSpec
+lazy from archlint.manifest.models.system import SystemSpec
+lazy from archlint.manifest.models.teams import TeamSpec
+lazy from archlint.manifest.models.topology import TopologySpec
+lazy from archlint.manifest.models.transactions import TransactionSpec
+lazy from archlint.manifest.models.verification import VerificationSpec
+lazy from archlint.manifest.models.waivers import WaiverSpec
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -15,6 +15,7 @@ from archlint.manifest.origins import ORIGINS
 from archlint.manifest.text.problems import Path, Problem
 from archlint.manifest.text.short_forms import COMPONENTS
 from archlint.manifest.text.tree import value_at
+lazy from archlint.manifest.references import references
 
 _DEPLOYED_SECTIONS = ("services", "datastores", "caches", "brokers", "jobs")
 """Sections whose components some file should deploy."""
@@ -193,8 +194,6 @@ class Matching:
         """Rename the draft's references to components and topics. An empty new name drops the reference's edge."""
         if not names:
             return
-        from archlint.manifest.references import references
-
         removed: set[DraftNode] = set()
         for kind, path, text in references(self.tree.plain()):
             component, slash, topic = text.partition("/")

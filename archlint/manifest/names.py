@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+lazy from archlint.manifest.spelling import only_spelling
+
 
 def normal(name: str) -> str:
     """Return the name in lower case and with `-` for `_`, the form in which names are compared."""
@@ -30,8 +32,6 @@ def meant_topic(reference: str, brokers: Mapping[str, Sequence[str]], near: str 
     `brokers` maps each broker to its topics, and must not be empty. A new topic is put on the broker `near` if it
     exists, and otherwise on the first.
     """
-    from archlint.manifest.spelling import only_spelling
-
     topics = [f"{broker}/{topic}" for broker, names in brokers.items() for topic in names]
     if reference in brokers:
         return f"{reference}/{next(iter(brokers[reference]), reference)}"

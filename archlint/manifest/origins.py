@@ -7,13 +7,14 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import Any
 
+from archlint.common.records import dataclass, replace
 from archlint.manifest.defaults import merge_defaults
 from archlint.manifest.field_paths import FieldPathError, FieldPathStep, format_route, parse_route, resolve_all
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.short_forms import COMPONENTS
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
-from archlint.common.records import dataclass, replace
+lazy from archlint.manifest.validation import validate
 
 ORIGINS = "origins"
 COMMON = " (commonly kept)"
@@ -248,8 +249,6 @@ def _resolve_in_any_twin(parts: tuple[FieldPathStep, ...], fields: dict[str, Any
 
 def without_values(document: Document, paths: list[Path]) -> Document | None:
     """Return the document without the values at `paths`, or None if that leaves no valid manifest."""
-    from archlint.manifest.validation import validate  # the hook reads origins without validating
-
     data = {
         section: content for section, content in merge_defaults(document.data or {}).items() if section != "defaults"
     }

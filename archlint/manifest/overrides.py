@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from decimal import Decimal
 
+from archlint.common.records import dataclass, field
 from archlint.manifest.defaults import supplied_by
 from archlint.manifest.field_paths import (
     ELEMENT_NAME,
@@ -22,10 +24,9 @@ from archlint.manifest.text.reader import read
 from archlint.manifest.text.short_forms import extendable, long_form_at
 from archlint.manifest.text.spans import PathMatch, SpanIndex
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
-from archlint.common.records import dataclass, field
-
-if TYPE_CHECKING:
-    from decimal import Decimal
+lazy from archlint.manifest.corrections.messages import unknown_step
+lazy from archlint.manifest.fast_path.plans import has_fields, plan_at
+lazy from archlint.manifest.scaling import scale_loads
 
 REMOVE = object()
 """The value of an assignment that removes: `PATH=`."""
@@ -139,8 +140,6 @@ def parse_assignment(text: str) -> Assignment:
 
 def parse_scale(text: str) -> Decimal:
     """Return the factor of a text such as `1.9x`. Raises OverrideError."""
-    from decimal import Decimal  # trials of Fixes use this module, and scale nothing
-
     match = _FACTOR.fullmatch(text.strip())
     if match is None:
         raise OverrideError(f"--scale-load {text}", "expected a multiplier such as 1.9x")
@@ -155,8 +154,6 @@ def apply_overrides(data: dict[str, Any], overrides: Overrides) -> Applied:
     tree = TreeCopy(data)
     applied = Applied(tree.data)
     if overrides.scale_load is not None:
-        from archlint.manifest.scaling import scale_loads
-
         scale_loads(tree, overrides.scale_load)
         applied.assumptions.append(f"every declared load x {overrides.scale_load}")
     for assignment in overrides.assignments:
@@ -269,15 +266,11 @@ def _path_of_new_field(path: Path, missing: Sequence[FieldPathStep], data: Any) 
 
     Raises FieldPathError for a new component, and for a field that the language does not have.
     """
-    from archlint.manifest.fast_path.plans import has_fields, plan_at
-
     for part in missing:
         key = part.name
         if key is None or (path and not has_fields(plan_at(path))):
             raise FieldPathError(_missing_part_message(path, part, data))
         if not plan_at((*path, key)):
-            from archlint.manifest.corrections.messages import unknown_step  # imports pydantic, which is slow
-
             raise FieldPathError(unknown_step(path, key))
         path = (*path, key)
     return path

@@ -8,6 +8,8 @@ from importlib import import_module
 from pathlib import Path
 from typing import Annotated, Any, Literal, Union, get_origin
 
+lazy from pydantic import TypeAdapter
+
 from archlint.manifest import fields, models
 from archlint.manifest.fast_path.compiling import all_models
 from archlint.manifest.models import SECTIONS, load
@@ -30,8 +32,6 @@ _SUBSCHEMA_TABLES = ("properties", "patternProperties", "$defs")
 
 def manifest_schema(draft: Draft = "2020-12") -> Schema:
     """Return the closed JSON Schema of a whole manifest, with each definition once and in a stable order."""
-    from pydantic import TypeAdapter
-
     types = {**{key: load(key) for key in SECTIONS}, **dict(_value_types())}
     generated, extra = TypeAdapter.json_schemas(
         [(name, "validation", TypeAdapter(type_)) for name, type_ in types.items()],

@@ -11,9 +11,9 @@ from typing import Annotated, Any, Literal, Union, get_args, get_origin
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
+from archlint.common.records import dataclass
 from archlint.manifest.models import SECTIONS, load
 from archlint.manifest.text.problems import Path
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,6 +11,7 @@ import re
 from functools import lru_cache
 from typing import Literal
 
+from archlint.common.time_units import MONTH
 from archlint.manifest.formatting import format_duration, format_quantity
 from archlint.manifest.grammar import (
     ALIASES,
@@ -25,7 +26,7 @@ from archlint.manifest.grammar import (
     noun,
     pattern,
 )
-from archlint.common.time_units import MONTH
+lazy from archlint.manifest.text.typos import on_comma
 
 __all__ = [
     "MONTH",
@@ -277,8 +278,6 @@ def _look_up_unit(number: str, unit: str, text: str, dimension: Dimension) -> Un
 
 def _unreadable_error(text: str, grammar: Grammar) -> UnitError:
     if re.match(r"[0-9][0-9.]*,[0-9]", text):
-        from archlint.manifest.text.typos import on_comma
-
         return UnitError(on_comma(text), "unit")
     return UnitError(f"`{text}` is not {grammar.noun}", "unit", example=grammar.example)
 

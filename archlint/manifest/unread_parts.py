@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator
 
+from archlint.common.notes import Note
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
-from archlint.common.notes import Note
 
 
 def notes_on_unread_parts(document: Document, known_blocks: Container[str]) -> Iterator[Note]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.manifest.defaults import merge_defaults
 from archlint.manifest.fast_path import specs
@@ -13,9 +13,9 @@ from archlint.manifest.manifest import Manifest, is_detached, manifest_of, reads
 from archlint.manifest.models import SECTIONS, Section
 from archlint.manifest.text.problems import Problem
 from archlint.manifest.text.short_forms import COMPONENTS
-
-if TYPE_CHECKING:
-    from archlint.manifest.text.reader import Document
+lazy from archlint.manifest.diagnosis import diagnose
+lazy from archlint.manifest.model_validation import validate_with_models
+lazy from archlint.manifest.text.reader import Document
 
 Known = dict[tuple[str, str], tuple[object, Any]]
 """A cache by model and name: what an earlier version of a document declared for an element, and its spec."""
@@ -56,13 +56,9 @@ def _compile_or_diagnose(document: Document, known: Known | None) -> tuple[Manif
         return compiled(document.data or {}, known), []
     except ValueError, KeyError:  # `diagnose` produces the messages
         pass
-    from archlint.manifest.diagnosis import diagnose
-
     problems = diagnose(document).problems
     if problems or document.nulls:  # the reader has reported a required key that has no value
         return None, problems
-    from archlint.manifest.model_validation import validate_with_models
-
     # The fast path and the diagnosis disagree. Without a manifest and without a problem, a run would pass.
     return validate_with_models(document.data or {})
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from archlint.common.phrases import listed_fields
-from archlint.production.parts import Origin
 from archlint.common.records import dataclass
+from archlint.production.parts import Origin
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,6 +6,7 @@ import re
 from collections.abc import Container, Iterator, Sequence
 from functools import cache, cached_property
 
+from archlint.common.records import dataclass, field
 from archlint.knowledge.parsing import rows_of
 from archlint.production.changes import Revisions
 from archlint.production.embedded_settings import embedded_edits
@@ -18,7 +19,6 @@ from archlint.production.resources import Resource
 from archlint.production.safeguards import path_of, type_of
 from archlint.production.value_edits import ValueEdit, edits_below
 from archlint.production.values import Link, plain
-from archlint.common.records import dataclass, field
 
 _Thing = Object | Resource | Inputs
 _CHANGES_WITH_EACH_RELEASE = re.compile(r"[._](image|tag|version|checksum\w*|chart)$")

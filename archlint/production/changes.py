@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from functools import cache, cached_property
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import Generic, TypeVar
 
+from archlint.common.records import dataclass, replace
 from archlint.production.certainty import Guess
 from archlint.production.identity import KUBERNETES, TERRAFORM, Address, trail, without_image_tag
 from archlint.production.inputs import PIN, Inputs
@@ -16,11 +17,8 @@ from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.resources import Resource
 from archlint.production.traffic import TrafficChange
 from archlint.production.values import plain
-from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.production.dumps import BackupJob
-    from archlint.production.workloads import Workload
+lazy from archlint.production.dumps import BackupJob, backup_jobs
+lazy from archlint.production.workloads import Workload
 
 T = TypeVar("T", bound=Object | Resource | Inputs, covariant=True)
 
@@ -304,8 +302,6 @@ class Revisions:
 
     @cached_property
     def _base_backup_jobs(self) -> list[BackupJob]:
-        from archlint.production.dumps import backup_jobs
-
         return backup_jobs(self.before)
 
     @cached_property

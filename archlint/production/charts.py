@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from typing import Literal
 
-from archlint.production.parts import Origin, Part
 from archlint.common.records import dataclass
+from archlint.production.parts import Origin, Part
 
 Path = tuple[str, ...]
 _MAX_LEAVES_NAMED = 3

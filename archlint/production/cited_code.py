@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Literal
 
+from archlint.common.records import dataclass
 from archlint.production.blind_spots import OriginsLine
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass
 
 CodeEdit = Literal["removed", "weakened", "replaced"]
 Protection = Literal["verified", "watched", "contradicted", "lost"]

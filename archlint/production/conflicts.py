@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from functools import cache
 
 from archlint.analysis.precautions.table import KEY, UNSET, PrecautionTarget, find_precaution
+from archlint.common.records import NamedTuple
 from archlint.fix import UNSPECIFIED, Precaution
 from archlint.knowledge.parsing import rows_of
 from archlint.production.certainty import GUESS, Guess, is_certain, is_whole
@@ -18,7 +19,6 @@ from archlint.production.objects import Object
 from archlint.production.parts import Part
 from archlint.production.resources import ComposeService, Resource
 from archlint.production.values import Link, pascal
-from archlint.common.records import NamedTuple
 
 _NUMBER = r"[0-9]{1,9}"
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from archlint.common.records import dataclass
 from archlint.production.identity import Address
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,8 +6,10 @@ import re
 from collections.abc import Sequence
 from functools import cache
 
-from archlint.knowledge.parsing import rows_of
 from archlint.common.records import dataclass
+from archlint.knowledge.parsing import rows_of
+lazy from archlint.knowledge.catalogue import catalogue_with
+lazy from archlint.production.safeguards import path_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,9 +40,6 @@ def setting_defaults(software: str, keys: Sequence[str]) -> set[str]:
 
     That is an image, or the family of a parameter group, which has its version attached: `mariadb10.11`.
     """
-    from archlint.knowledge.catalogue import catalogue_with
-    from archlint.production.safeguards import path_of
-
     catalogue = catalogue_with()
     technologies = filter(None, map(catalogue.technology, catalogue.names_in(re.sub(r"\d", " ", software))))
     guarantees = (guarantee for technology in technologies for guarantee in technology.guarantees)

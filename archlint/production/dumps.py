@@ -4,19 +4,17 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass, replace
 from archlint.knowledge.parsing import rows_of
 from archlint.production.identity import COMPOSE
 from archlint.production.objects import Object, Objects
 from archlint.production.parts import Part, nested_mappings
 from archlint.production.values import plain
-from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.production.model import Production
-    from archlint.production.resources import Resource
-    from archlint.production.workloads import Workload
+lazy from archlint.production.model import Production
+lazy from archlint.production.resources import Resource
+lazy from archlint.production.stores import store_at
+lazy from archlint.production.workloads import Workload, workloads_of
 
 ENGINES_OF_TOOL = {
     "pg_dump": ("postgresql",),
@@ -73,8 +71,6 @@ def dumped_engines(item: Object) -> frozenset[str]:
 
 def backup_jobs(production: Production) -> list[BackupJob]:
     """Return the backup jobs of a revision, including those that are turned off."""
-    from archlint.production.workloads import workloads_of
-
     twins = (workload for twin in production.twins for workload in workloads_of(Objects([twin])))
     workloads = (*production.workloads, *twins)
     jobs = [_job_of_workload(workload, production) for workload in workloads if workload.kind != "Job"]
@@ -96,8 +92,6 @@ def store_name(thing: Object | Resource) -> str:
 
 def is_datastore(thing: Object | Resource) -> bool:
     """Return whether the type of an object or resource holds data that a job may back up."""
-    from archlint.production.stores import store_at
-
     store = store_at(thing.address)
     if store is not None:
         return store.kind not in _NO_DATASTORES

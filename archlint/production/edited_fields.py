@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.production.parts import Origin
 from archlint.common.records import dataclass
+from archlint.production.parts import Origin
 
 UNPUBLISHED = "unpublished"
 """The effect of an edit that ends the last publish to the topic `name`. `shown` names who still consumes it."""

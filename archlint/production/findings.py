@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import datetime
 
+from archlint.common.records import dataclass
 from archlint.fix import Precaution, Remedy
 from archlint.production.identity import Address
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass
 from archlint.system.traits import Trait
 
 

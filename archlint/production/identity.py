@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
 from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:  # each run imports this module
-    from archlint.production.parts import Origin
+lazy from archlint.production.parts import Origin
 
 KUBERNETES, COMPOSE, TERRAFORM, CLOUDFORMATION = "kubernetes", "compose", "terraform", "cloudformation"
 PROJECT_NAME = "COMPOSE_PROJECT_NAME"

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from archlint.common.records import dataclass
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.parts import Fields, Origin, Part, SourceFile
-from archlint.common.records import dataclass
 
 HELM = "helm"
 PIN = "pin"

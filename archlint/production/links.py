@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Protocol
 
+from archlint.common.records import dataclass
 from archlint.production.identity import Address
 from archlint.production.parts import Origin
 from archlint.production.traffic import Backend
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

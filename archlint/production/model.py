@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass, field
 from archlint.production.certainty import GUESS, Guess
 from archlint.production.identity import Address, Move
 from archlint.production.inputs import Inputs, RootVariables
@@ -14,15 +14,12 @@ from archlint.production.objects import Object, Objects
 from archlint.production.parts import Origin, Part
 from archlint.production.resources import Resource
 from archlint.production.values import Value
-from archlint.common.records import dataclass, field
-
-if TYPE_CHECKING:
-    from archlint.production.charts import RenderedChart
-    from archlint.production.data_directories import DataDirectory
-    from archlint.production.monitoring import Monitoring
-    from archlint.production.programs import Program
-    from archlint.production.provenance import Provenance
-    from archlint.production.workloads import Selecting, Workload
+lazy from archlint.production.charts import RenderedChart
+lazy from archlint.production.data_directories import DataDirectory
+lazy from archlint.production.monitoring import Monitoring
+lazy from archlint.production.programs import Program
+lazy from archlint.production.provenance import Provenance
+lazy from archlint.production.workloads import Selecting, Workload, services_of
 
 WAY_THROUGH_CALLS = "x-archlint-calls"
 """The key of an object that a module of Terraform deploys. Its items stand at the calls, and at the module's block."""
@@ -188,8 +185,6 @@ class Production:
     def services_to(self, workload: Workload) -> list[Selecting]:
         """Return the Services that select a workload, each with all workloads that it selects."""
         if self._services is None:
-            from archlint.production.workloads import services_of
-
             self._services = services_of(self.objects, self.workloads)
         return self._services.get(workload, [])
 

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import Generic, TypeVar
 
+from archlint.common.records import dataclass, field
 from archlint.production.resources import Resource
 from archlint.production.values import Value
-from archlint.common.records import dataclass, field
-
-if TYPE_CHECKING:
-    from archlint.manifest.models.operations import AlarmSpec
+lazy from archlint.manifest.models.operations import AlarmSpec
 
 R = TypeVar("R", bound=Resource, covariant=True)
 

@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.common.phrases import listed
 from archlint.production.identity import Address, kind_and_name
-
-if TYPE_CHECKING:
-    from archlint.production.objects import Object
+lazy from archlint.production.objects import Object
 
 MAX_NAMED = 4
 

@@ -7,10 +7,10 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
+from archlint.common.records import dataclass, field
 from archlint.production.certainty import is_certain
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.parts import Origin, Part, SourceFile
-from archlint.common.records import dataclass, field
 
 DEFAULT = "default"
 

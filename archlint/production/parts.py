@@ -13,10 +13,10 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property
 from typing import Any, Self, TypeVar
 
+from archlint.common.records import dataclass, field, replace
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.spans import Lines
-from archlint.common.records import dataclass, field, replace
 
 T = TypeVar("T")
 Span = tuple[int, int]

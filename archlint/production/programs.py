@@ -6,9 +6,9 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Literal
 
+from archlint.common.records import dataclass, field
 from archlint.knowledge.words import word_set
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
-from archlint.common.records import dataclass, field
 
 Hidden = Literal["nothing", "secret", "file"]
 _CONFIGURATION = re.compile(r"^/(usr/local/)?etc/|/conf(ig)?(\.d)?(/|$)|\.(conf|cnf|ini|ya?ml|toml|properties|xml)$")

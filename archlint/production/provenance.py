@@ -9,8 +9,9 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from hashlib import sha256
 
-from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceFile
 from archlint.common.records import dataclass
+from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceFile
+lazy from archlint.production.safeguards import weakened_safeguard
 
 _COMMENT_OR_SPACE = re.compile(r"(?:^|(?<=\s))(?:#(?!@)|//).*|\s")
 HELM_VALUE = re.compile(r"\.Values\.([\w.]+)")
@@ -45,8 +46,6 @@ def provenance_from(traces: Iterable[tuple[Keys, Iterable[Feed]]]) -> Provenance
 
 def is_safeguard(keys: Keys) -> bool:
     """Return whether some change of the value at this path weakens a safeguard."""
-    from archlint.production.safeguards import weakened_safeguard
-
     any_value = None
     return weakened_safeguard(keys, before=any_value, after=any_value) is not None
 

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from archlint.common.records import dataclass
 from archlint.production.certainty import Guess
 from archlint.production.identity import NOWHERE, Address
 from archlint.production.parts import Origin, Part
 from archlint.production.values import Value
-from archlint.common.records import dataclass
 
 
 @dataclass(slots=True)

@@ -6,14 +6,14 @@ import re
 from collections.abc import Iterable
 from functools import cache, lru_cache
 
-from archlint.knowledge.parsing import rows_of
 from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass
+from archlint.knowledge.parsing import rows_of
 from archlint.production.certainty import is_certain, is_whole
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.parts import Part
 from archlint.production.ratios import ratio
 from archlint.production.values import Link
-from archlint.common.records import dataclass
 
 ON = "on"
 OFF = "off"

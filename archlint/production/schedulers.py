@@ -4,14 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
-from archlint.knowledge.words import word_list, word_set
 from archlint.common.name_words import words_of_name
-
-if TYPE_CHECKING:
-    from archlint.production.identity import Address
-    from archlint.production.parts import Part
+from archlint.knowledge.words import word_list, word_set
+lazy from archlint.production.identity import Address
+lazy from archlint.production.parts import Part
 
 _MAX_LENGTH = 20_000
 _MAX_DEPTH = 12

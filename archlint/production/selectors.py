@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+from archlint.common.records import dataclass
 from archlint.production.objects import texts_of
 from archlint.production.parts import Part
-from archlint.common.records import dataclass
 
 Labels = Mapping[str, str]
 

@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from functools import cache
 from itertools import product
 
+from archlint.common.records import dataclass, field
 from archlint.knowledge.parsing import rows_of
 from archlint.production.identity import TERRAFORM, Address
-from archlint.common.records import dataclass, field
 
 _LISTED_PROVIDERS = ("aws_", "google_", "azurerm_")
 _STORE_TYPE_OF_OTHER_PROVIDER = re.compile(

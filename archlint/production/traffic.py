@@ -10,10 +10,10 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cached_property
 
-from archlint.knowledge.words import word_set
 from archlint.common.name_words import words_of_name
-from archlint.production.identity import Address
 from archlint.common.records import dataclass, replace
+from archlint.knowledge.words import word_set
+from archlint.production.identity import Address
 
 Sources = frozenset[Address]
 

@@ -7,8 +7,8 @@ from collections import Counter
 from collections.abc import Hashable, Iterator
 from itertools import zip_longest
 
-from archlint.production.parts import Part
 from archlint.common.records import NamedTuple
+from archlint.production.parts import Part
 
 NAME_KEYS = ("name", "Name", "key", "Key", "OptionName", "ParameterKey")
 VALUE_KEYS = ("value", "Value", "ParameterValue")

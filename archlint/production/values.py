@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping
 from functools import cache
 from typing import Any, Protocol
 
-from archlint.production.parts import UNKNOWN_TEXT, Fields, Items, Origin, Part
 from archlint.common.records import dataclass, field, replace
+from archlint.production.parts import UNKNOWN_TEXT, Fields, Items, Origin, Part
 
 MAX_EMBEDDED = 1024 * 1024
 

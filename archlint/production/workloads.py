@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from types import MappingProxyType
 
+from archlint.common.records import dataclass, replace
 from archlint.production.certainty import is_certain, is_whole
 from archlint.production.containers import are_for_metrics, main_of
 from archlint.production.identity import Address, without_tags
 from archlint.production.objects import Object, Objects, texts_of
 from archlint.production.parts import Origin, Part
 from archlint.production.selectors import Labelled, Labels, Selector, selector_of
-from archlint.common.records import dataclass, replace
 
 ROLLOUT = "Rollout.argoproj.io"
 KNATIVE = "Service.serving.knative.dev"

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 
 from archlint.analysis.availability.measurements import FIELD, strictest_objective
+from archlint.common.records import replace
 from archlint.prometheus.edges import calls_to
 from archlint.prometheus.figures import (
     SCRAPE_TOLERANCE,
@@ -23,7 +24,6 @@ from archlint.prometheus.traffic import Traffic, availability, failure_share, tr
 from archlint.prometheus.unmatched import status_matcher
 from archlint.queries.monitoring.promql import with_matchers
 from archlint.queries.monitoring.series import Requests
-from archlint.common.records import replace
 from archlint.system.elements import Component, Element, Service, stated
 
 

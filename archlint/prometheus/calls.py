@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from archlint.common.records import dataclass
 from archlint.knowledge.metrics.figures import PoolMetrics, field_metric_rules
 from archlint.knowledge.metrics.mapping import PER_SECOND, unit_of
 from archlint.manifest.grammar import decimal
@@ -22,7 +23,6 @@ from archlint.prometheus.matching import Matching
 from archlint.prometheus.requests import MANY_FAILURES, attempts_of
 from archlint.prometheus.traffic import Traffic, attempts_per_request, basis_of
 from archlint.queries.monitoring.promql import one_of
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Datastore, Element, Service, stated
 from archlint.system.naming import name_element
 

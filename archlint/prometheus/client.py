@@ -20,10 +20,10 @@ from urllib.error import HTTPError, URLError
 from urllib.parse import SplitResult, unquote, urlencode, urlsplit, urlunsplit
 from urllib.request import HTTPRedirectHandler, HTTPSHandler, ProxyHandler, Request, build_opener
 
+from archlint.common.records import dataclass
 from archlint.files.errors import UsageError
 from archlint.manifest.text.credentials import HIDDEN, without_credentials
 from archlint.queries.monitoring.promql import with_offset
-from archlint.common.records import dataclass
 
 Labels = Mapping[str, str]
 Points = dict[int, float]

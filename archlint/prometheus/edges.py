@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from archlint.common.records import replace
 from archlint.importers.drafting.observed import is_bare_address, is_outside
 from archlint.knowledge.metrics.mapping import Convention
 from archlint.manifest.names import normal
@@ -12,7 +13,6 @@ from archlint.prometheus.matching import MAX_LISTED, AmbiguousError, Matching, c
 from archlint.prometheus.traffic import with_data
 from archlint.queries.monitoring.promql import MATCHER, negate, one_of, with_matchers
 from archlint.queries.monitoring.series import Requests, Series
-from archlint.common.records import replace
 from archlint.system.elements import Component, External, Service, System
 
 Edges = dict[tuple[str, str], list[Requests]]

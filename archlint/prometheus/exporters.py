@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from itertools import accumulate, groupby, pairwise
 
 from archlint.analysis.technology import logical_stores, runs, server_of
+from archlint.common.records import replace
 from archlint.knowledge.metrics.figures import Exporter, FieldMetricRule, field_metric_rules
 from archlint.knowledge.words import word_set
 from archlint.prometheus.client import Points
@@ -18,7 +19,6 @@ from archlint.prometheus.matching import MAX_LISTED, Matching, setting_line
 from archlint.prometheus.partitions import hottest_key
 from archlint.prometheus.traffic import basis_of, measure_mean, measure_peak
 from archlint.queries.monitoring.promql import MATCHER, first_selector, metric_of, one_of, with_matchers
-from archlint.common.records import replace
 from archlint.system.elements import Broker, Component, Consume, Element, Topic, stated
 
 _LOOKBACK, _COUNT_TOLERANCE = 300, 10

@@ -6,12 +6,12 @@ import math
 import re
 from datetime import UTC, datetime
 
+from archlint.common.records import dataclass
 from archlint.manifest.formatting import format_quantity
 from archlint.manifest.grammar import Dimension, decimal
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Path
 from archlint.prometheus.history import DAY, HOUR, MINUTE
-from archlint.common.records import dataclass
 from archlint.system.elements import Element
 
 TOLERANCE = 0.1

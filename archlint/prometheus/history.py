@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, partial
 from itertools import pairwise
 
+from archlint.common.records import dataclass, replace
 from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.prometheus.client import Client, Labels, Points, TimedOutError, TooLargeError
 from archlint.prometheus.spelling import Spelling
@@ -24,7 +25,6 @@ from archlint.queries.monitoring.promql import (
     metric_of,
     rate_over,
 )
-from archlint.common.records import dataclass, replace
 
 MINUTE, HOUR, DAY = 60, 3_600, 86_400
 _RATE_STEP, _LEVEL_STEP, _FINE_STEP = 30, 300, 5

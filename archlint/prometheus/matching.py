@@ -7,13 +7,13 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+from archlint.common.records import dataclass, replace
 from archlint.knowledge.metrics.figures import Exporter, field_metric_rules
 from archlint.knowledge.metrics.mapping import Convention, MetricMapping
 from archlint.prometheus.history import History, Row
 from archlint.queries.monitoring.promql import MATCHER, first_selector, metric_of, one_of, with_matchers
 from archlint.queries.monitoring.series import Series
 from archlint.queries.monitoring.unwatched import grouped_notes
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Cache, Component, Datastore
 
 MAX_LISTED = 10

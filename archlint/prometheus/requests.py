@@ -6,6 +6,8 @@ import math
 import statistics
 from collections.abc import Iterator, Mapping, Sequence
 
+from archlint.common.records import replace
+from archlint.common.time_units import MONTH
 from archlint.prometheus.availability import callee_availability, service_availability
 from archlint.prometheus.figures import TOLERANCE, MetricValue, manifest_value
 from archlint.prometheus.history import DAY, HOUR, History
@@ -27,10 +29,8 @@ from archlint.prometheus.traffic import (
 )
 from archlint.prometheus.unmatched import note_own_metrics
 from archlint.queries.monitoring.series import Requests, Series
-from archlint.common.records import replace
 from archlint.system.elements import NONE, Call, Component, Element, External, Flow, Service, System, stated
 from archlint.system.naming import name_element
-from archlint.common.time_units import MONTH
 
 MANY_FAILURES = 0.03
 """Above this share of failures, retries change a rate by more than the uncertainty of its measurement."""

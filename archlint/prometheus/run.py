@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from functools import cached_property
 
 from archlint.analysis.limits.filling import read_settings
+from archlint.common.records import replace
 from archlint.files.errors import UsageError
 from archlint.importers.drafting.draft import Draft
 from archlint.knowledge.catalogue import Catalogue
@@ -26,7 +27,6 @@ from archlint.prometheus.requests import Callers, RequestMeasurer
 from archlint.prometheus.traffic import Traffic
 from archlint.prometheus.unmatched import note_unmatched
 from archlint.queries.monitoring.series import unused_names
-from archlint.common.records import replace
 from archlint.system.elements import Broker, Component, Job, Network, Service, System, Topic
 from archlint.system.elements import Client as Users
 from archlint.system.workspace import link

@@ -11,11 +11,11 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
+from archlint.common.records import dataclass
 from archlint.knowledge.metrics.figures import field_metric_rules
 from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.prometheus.client import Client
 from archlint.queries.monitoring.promql import MATCHER, STRING, metric_of
-from archlint.common.records import dataclass
 
 _HISTOGRAM_SUFFIXES = ("_count", "_sum", "_bucket")
 _PLAIN_NAME = re.compile(r"[A-Za-z_:][A-Za-z0-9_:]*")

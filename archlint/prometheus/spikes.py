@@ -5,8 +5,8 @@ from __future__ import annotations
 import statistics
 from itertools import takewhile
 
-from archlint.prometheus.client import Points
 from archlint.common.records import dataclass
+from archlint.prometheus.client import Points
 
 _NEARBY_SECONDS = 900
 _LEAST_RISE, _STEEP_RISE = 1.5, 10

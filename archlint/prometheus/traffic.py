@@ -6,13 +6,13 @@ import math
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
+from archlint.common.records import dataclass, replace
 from archlint.manifest.grammar import decimal
 from archlint.prometheus.figures import TOLERANCE, MeasurementBasis, MetricValue, proportion, quantity
 from archlint.prometheus.history import HOUR, MINUTE, History, Rate, TimeSpan
 from archlint.prometheus.matching import AmbiguousError, Matching
 from archlint.queries.monitoring.promql import first_selector, increase_over, negate, with_matchers
 from archlint.queries.monitoring.series import Requests, Series, first_of
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Element
 
 ENOUGH_REQUESTS = 1_000

@@ -8,9 +8,9 @@ from difflib import get_close_matches
 from itertools import islice
 
 from archlint.analysis.technology import runs, server_of
+from archlint.common.phrases import listed_names
 from archlint.knowledge.metrics.mapping import unit_of
 from archlint.manifest.names import normal
-from archlint.common.phrases import listed_names
 from archlint.prometheus.exporters import database_of, databases_of
 from archlint.prometheus.history import History
 from archlint.prometheus.matching import MAX_LISTED, Matching, setting_line, toml_line

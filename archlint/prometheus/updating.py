@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from archlint.analysis.load.partition_keys import OWN_KEY
+from archlint.common.records import dataclass
 from archlint.editing.live_values import edited_under
 from archlint.editing.values import EditedManifest
 from archlint.engine.request import Request
@@ -23,7 +24,6 @@ from archlint.prometheus.drift import differences
 from archlint.prometheus.edges import unstated_calls
 from archlint.prometheus.figures import MetricValue, earlier_measurement
 from archlint.prometheus.run import Monitoring
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, Service, System, stated
 
 _MIN_DATA_SHARE = 0.5

@@ -6,6 +6,7 @@ from collections.abc import Container, Iterable, Mapping, Sequence
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.costs.system_costs import FlowCost
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.listed_edits import ListedEdit
 from archlint.engine.findings.results import Since
 from archlint.engine.linting import load_and_link
@@ -19,7 +20,6 @@ from archlint.queries.bottlenecks import CapacityLimit
 from archlint.queries.cost_change import Bill, CostChange, bill_of
 from archlint.queries.headroom import MAX_MULTIPLE, headroom
 from archlint.queries.slo import FlowSloResult, objectives
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import System
 
 

@@ -18,9 +18,9 @@ from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.usage.drain import Drain
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.values import Known
+from archlint.common.records import dataclass, replace
 from archlint.plugin import show
 from archlint.queries.completion_outages import long_outages
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Consume, Element, Flow, Topic, given, stated
 
 _WORST_FIRST = (False, None, True)

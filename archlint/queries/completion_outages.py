@@ -24,9 +24,9 @@ from archlint.analysis.work_outages import (
     stopping_failure,
     tolerated_downtime,
 )
+from archlint.common.records import dataclass
 from archlint.engine.findings.places import route_of
 from archlint.plugin import show
-from archlint.common.records import dataclass
 from archlint.system.elements import Call, Component, Consume, Element, External, Flow, Service, stated
 
 

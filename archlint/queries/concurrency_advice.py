@@ -17,11 +17,11 @@ from archlint.analysis.load.overload.breakers import FEW
 from archlint.analysis.load.overload.waiting import requests_making
 from archlint.analysis.timing.slow_targets import rounds, tries_of_slow
 from archlint.analysis.values import Known
+from archlint.common.records import NamedTuple, replace
 from archlint.engine.findings.places import route_of
 from archlint.manifest.formatting import rounded_down
 from archlint.plugin import show
 from archlint.queries.trials import OverrideTrials
-from archlint.common.records import NamedTuple, replace
 from archlint.system.elements import Call, Component, given, present, stated
 from archlint.system.naming import name_element, name_targets
 

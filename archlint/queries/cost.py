@@ -9,11 +9,11 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.costs.charges import Charge, ComponentCost
 from archlint.analysis.costs.system_costs import FlowCost, SystemCost
 from archlint.analysis.geography.transfer import Transfer
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.places import route_of
 from archlint.knowledge.planning.regions import LIST_REGIONS, factor_of
 from archlint.queries.bottlenecks import CapacityLimit
 from archlint.queries.headroom import Headroom
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import stated
 
 OTHERS = "other resources"

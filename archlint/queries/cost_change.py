@@ -6,8 +6,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.analysis.costs.system_costs import SystemCost
-from archlint.queries.cost import OTHERS
 from archlint.common.records import dataclass
+from archlint.queries.cost import OTHERS
 
 TRANSFER = "transfer"
 

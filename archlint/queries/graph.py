@@ -6,7 +6,7 @@ import math
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Mapping
 from itertools import pairwise
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
@@ -15,15 +15,13 @@ from archlint.analysis.load.rates.known_load import is_assumed
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.usage.resources import share_used, throughput_used
 from archlint.analysis.values import Known
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import ERROR, WARNING
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Broker, Call, Caller, Client, Component, Dependency, DependsOn, Outside, Topic
-
-if TYPE_CHECKING:
-    from archlint.queries.bottlenecks import CapacityLimit
-    from archlint.queries.headroom import Headroom
+lazy from archlint.queries.bottlenecks import CapacityLimit
+lazy from archlint.queries.headroom import Headroom
 
 type Kind = Literal["call", "message", "fallback", "needs"]
 type By = Literal["team", "zone", "none"]

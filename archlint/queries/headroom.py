@@ -17,6 +17,7 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.usage.consumers import consumer_usage, first_in_group, usage_while_up
 from archlint.analysis.usage.survivors import LARGEST_ZONE, Scenario
 from archlint.analysis.values import Known
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Fault
 from archlint.engine.request import Request
@@ -32,7 +33,6 @@ from archlint.queries.bottlenecks.of_supplies import measured_lags
 from archlint.queries.bottlenecks.sweep import Sweep
 from archlint.queries.trials import OverrideTrials
 from archlint.queries.zone_outages import ZoneOutage, zone_outages
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Service, stated
 
 SIZED = ("service", "datastore", "cache")

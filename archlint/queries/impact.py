@@ -16,6 +16,7 @@ from archlint.analysis.operations.outage_timeline import Moment, Timeline, if_un
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.unhandled_messages import Unhandled, unhandled_in
 from archlint.analysis.values import Known
+from archlint.common.records import dataclass, replace
 from archlint.plugin import show
 from archlint.queries.assumed_loads import assumed_loads_behind
 from archlint.queries.impact_flows import (
@@ -41,7 +42,6 @@ from archlint.queries.ranking import ranking as ranking
 from archlint.queries.recovery.component import pause_steps
 from archlint.queries.recovery.outage import has_runbook, outage_steps
 from archlint.queries.trials import OverrideTrials
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Client, Component, Consume, Job, given
 
 

@@ -29,12 +29,12 @@ from archlint.analysis.unhandled_messages import Unhandled, unhandled_after
 from archlint.analysis.values import Known
 from archlint.checks.findings.counts import show_all
 from archlint.common.phrases import listed_names
+from archlint.common.records import dataclass
 from archlint.plugin import show
 from archlint.queries.impact_notes import components_in_doubt
 from archlint.queries.impact_overloads import overload_text
 from archlint.queries.impact_shortages import shortages
 from archlint.queries.ranking import entries
-from archlint.common.records import dataclass
 from archlint.system.elements import (
     Call,
     Component,

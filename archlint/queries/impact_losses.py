@@ -9,6 +9,7 @@ from archlint.analysis.lost_messages import dropping_field, has_one_of_several_n
 from archlint.common.phrases import listed_names
 from archlint.common.records import dataclass
 from archlint.system.elements import Broker, Component, Service
+lazy from archlint.analysis.duplicates.redelivery import acknowledges_late
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,8 +33,6 @@ def lost_messages(stopped: list[Component]) -> Iterator[LostMessages]:
 
 def _lost_in_flight(service: Service) -> Iterator[LostMessages]:
     """Yield the messages that a stopped service loses because it acknowledges them before processing."""
-    from archlint.analysis.duplicates.redelivery import acknowledges_late
-
     for consume in service.consumes:
         if consume.topic is not None and acknowledges_late(consume) is False:
             topic = consume.topic.label

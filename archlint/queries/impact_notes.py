@@ -46,14 +46,14 @@ from archlint.analysis.timing.balancers import as_balancer, balancers_before
 from archlint.analysis.unhandled_messages import Unhandled
 from archlint.analysis.usage.survivors import guests_of
 from archlint.analysis.values import Known, Unknown
-from archlint.engine.findings.places import route_of
 from archlint.common.phrases import listed_fields, listed_names
+from archlint.common.records import dataclass, replace
+from archlint.engine.findings.places import route_of
 from archlint.plugin import show
 from archlint.queries.assumed_loads import assumes_line
 from archlint.queries.impact_overloads import overload_notes, overload_text, reported_overloads
 from archlint.queries.recovery.failover import has_own_standby
 from archlint.queries.recovery.failover_cost import known_lost_writes
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import (
     NONE,
     Cache,

@@ -7,8 +7,8 @@ from archlint.analysis.cascades.cascade import Cascade
 from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.cascades.transitions import shortages_in
 from archlint.analysis.usage.model import Usage, resource_title
-from archlint.plugin import show
 from archlint.common.records import replace
+from archlint.plugin import show
 from archlint.system.elements import NONE, Component, Element, given, stated
 
 

@@ -7,10 +7,12 @@ from typing import Literal
 
 from archlint.analysis.operations.outage_timeline import Timeline
 from archlint.common.phrases import listed, listed_names
+from archlint.common.records import dataclass
 from archlint.queries.recovery.step import NO_COST, RecoveryStep
 from archlint.queries.trials import OverrideTrials
-from archlint.common.records import dataclass
 from archlint.system.elements import Component, External
+lazy from archlint.queries.graph import part_of
+lazy from archlint.queries.recovery.objections import FORBIDDEN, objection_to
 
 MAX_KEY_STEPS = 4
 """Escalating is the fifth."""
@@ -66,9 +68,6 @@ def _caveats(component: Component, step: RecoveryStep, trials: OverrideTrials | 
         yield f"Trade-off: {step.cost}"
     # Only failovers get a warning. Findings that advise against a rollback don't apply once the service is down.
     if step.kind == "failover" and trials is not None:
-        from archlint.queries.graph import part_of
-        from archlint.queries.recovery.objections import FORBIDDEN, objection_to
-
         name = component.label
         codes, _ = FORBIDDEN[step.kind]
         findings = [finding for finding in trials.findings_of(codes) if part_of(finding, {name}) == name]

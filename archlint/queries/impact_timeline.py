@@ -16,9 +16,9 @@ from archlint.analysis.replication.recovery import RecoveryTime, failover_time, 
 from archlint.analysis.requests.paths import Entry, only_provider
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.common.phrases import listed, listed_names
+from archlint.common.records import dataclass, replace
 from archlint.plugin import show
 from archlint.queries.impact_flows import FAILING, QUIET, STATES, AffectedFlow
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Cache, Component, stated
 
 MOST_CAUSES = 10

@@ -18,17 +18,18 @@ from archlint.analysis.load.overload.mitigations import fails_on_timeout
 from archlint.analysis.primitives.cold_caches import cold_reads
 from archlint.analysis.requests.paths import Entry, passed_by
 from archlint.analysis.requests.units import restriction_of
-from archlint.manifest.formatting import rounded_down
 from archlint.common.phrases import listed, listed_names
+from archlint.common.records import replace
+from archlint.manifest.formatting import rounded_down
 from archlint.plugin import show
 from archlint.queries.concurrency_advice import concurrency_advice
 from archlint.queries.impact_overloads import reported_overloads
 from archlint.queries.impact_steps import Action
 from archlint.queries.ranking import entries
 from archlint.queries.trials import OverrideTrials
-from archlint.common.records import replace
 from archlint.system.elements import Call, Component, Flow, Service, given
 from archlint.system.naming import name_targets
+lazy from archlint.analysis.usage.node_pools import most_nodes, rooms_of
 
 MAX_SHED_SHARE = 0.99
 """Shedding every request would itself be an outage."""
@@ -185,8 +186,6 @@ def _room_advice(analyses: Analyses, loss: Loss, services: Iterable[Service]) ->
     """Yield advice for each host of the services whose remaining nodes can't hold all of its workloads."""
     edges = (edge for service in services for edge in service.outgoing if edge.kind == "runs_on")
     for host in dict.fromkeys(host for edge in edges for host in edge.targets):
-        from archlint.analysis.usage.node_pools import most_nodes, rooms_of
-
         left = instances_left(analyses.outages, loss, host) if most_nodes(host) else None
         needed = max((room.nodes_needed or 0 for room in rooms_of(host, analyses.capacity)), default=0)
         if left is not None and needed > left:

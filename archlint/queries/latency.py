@@ -14,8 +14,8 @@ from archlint.analysis.requests.objectives import LatencyLimit
 from archlint.analysis.timing.critical_path import Path
 from archlint.analysis.timing.steps import Step
 from archlint.checks.laws.load.latency_budgets import describe_timeout_in_bound
-from archlint.manifest.formatting import rounded_down
 from archlint.common.records import dataclass
+from archlint.manifest.formatting import rounded_down
 from archlint.system.elements import Flow
 from archlint.system.naming import name_targets
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
@@ -12,6 +11,7 @@ from archlint.analysis.availability.losses import Instance, Undecided, domains_i
 from archlint.analysis.cascades.cascade import Loss
 from archlint.analysis.cascades.stopping import SharedFate
 from archlint.checks.laws.failures.providers import is_sole_provider
+from archlint.common.records import dataclass
 from archlint.engine.findings.priority import is_single_point
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.request import Request
@@ -24,11 +24,8 @@ from archlint.queries.obligations.claims import obligations
 from archlint.queries.ranking import RankedSet, Ranking, entries, ranking
 from archlint.queries.slo import Objectives, objectives
 from archlint.queries.trials import OverrideTrials
-from archlint.common.records import dataclass
 from archlint.system.elements import Component, Topic, stated
-
-if TYPE_CHECKING:
-    from archlint.manifest.models.waivers import WaiverSpec
+lazy from archlint.manifest.models.waivers import WaiverSpec
 
 WORST = 30
 

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.utilisation import BUSY
 from archlint.plugin import ERROR, INFO, WARNING, Severity
-
-if TYPE_CHECKING:
-    from archlint.queries.cost import Cost
-    from archlint.queries.headroom import Headroom
-    from archlint.queries.impact import Impact
-    from archlint.queries.ranking import Ranking
-    from archlint.queries.slo import FlowSloResult, Objectives
+lazy from archlint.queries.cost import Cost
+lazy from archlint.queries.headroom import Headroom
+lazy from archlint.queries.impact import Impact
+lazy from archlint.queries.ranking import Ranking
+lazy from archlint.queries.slo import FlowSloResult, Objectives
 
 SURE = 0.9
 """Below this chance to meet a target, about one month a year misses it."""

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from functools import partial
 
 from archlint.analysis.analyses import Analyses
+from archlint.common.records import replace
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.linting import check_sources
 from archlint.engine.loading import analysis_registry, load_workspace
@@ -16,7 +17,6 @@ from archlint.engine.teams.reading import read_with_others
 from archlint.engine.trials import Trials
 from archlint.files.errors import UsageError
 from archlint.plugin import ERROR, INFO
-from archlint.common.records import replace
 
 _IGNORED_FAMILIES = ("MAN", "PRF")
 """Checks of the manifest itself and of missing tests. Their findings do not explain an outage."""

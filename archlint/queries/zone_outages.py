@@ -12,9 +12,9 @@ from archlint.analysis.cascades.paths import SLIGHT
 from archlint.analysis.operations.outage_timeline import timeline
 from archlint.analysis.unhandled_messages import unhandled_by_consume
 from archlint.common.phrases import listed_names
+from archlint.common.records import dataclass, replace
 from archlint.queries.impact_flows import FAILING, AffectedFlow, flow_states
 from archlint.queries.impact_timeline import causes
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Job, Service, Topic, stated
 
 

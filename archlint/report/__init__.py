@@ -21,17 +21,14 @@ The modules at the top:
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from importlib import import_module
-from typing import TYPE_CHECKING
 
 from archlint.common.records import dataclass
 from archlint.report.style import without_line_commands
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from archlint.engine.findings.results import Report
-    from archlint.queries.changes import FlowAndCostChanges
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.queries.changes import FlowAndCostChanges
+lazy from archlint.report.findings.strict_warnings import with_unproven_joined
 
 FORMATS: dict[str, str] = {
     "text": "archlint.report.findings.text",
@@ -89,8 +86,6 @@ def render(report: Report, format: str, options: RenderOptions) -> str:
     module = STATISTICS if options.statistics and format in TEXT_FORMATS else modules[format]
     # Formats for people merge a component's "can't verify" findings into one.
     if module != STATISTICS and format in (*TEXT_FORMATS, "markdown"):
-        from archlint.report.findings.strict_warnings import with_unproven_joined
-
         report = with_unproven_joined(report)
     text: str = import_module(module).render(report, options)
     if format == "github":  # only this format may contain workflow commands for GitHub Actions

@@ -5,17 +5,14 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from itertools import groupby
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import counted
 from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.worsened_findings import exposure_text
-from archlint.common.phrases import counted
 from archlint.report.footer import unread_system_lines
 from archlint.report.style import visible, wrapped
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.other_systems import AcceptedRisk
-    from archlint.engine.findings.results import Report
+lazy from archlint.engine.findings.other_systems import AcceptedRisk
+lazy from archlint.engine.findings.results import Report
 
 _JSON_KEYS = ("check", "system", "path", "risk", "team", "accepted_in", "owner", "by", "reason", "until", "at")
 

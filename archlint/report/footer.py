@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.common.phrases import as_sentence, counted, listed, listed_names
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.report.comment_heading import NO_FINDINGS_IN
 from archlint.report.style import paint, visible, wrapped, wrapped_line
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Fault, Report, Summary
-    from archlint.plugin import Severity
-    from archlint.report import RenderOptions
+lazy from archlint.engine.findings.results import Fault, Report, Summary
+lazy from archlint.plugin import Severity
+lazy from archlint.report import RenderOptions
+lazy from archlint.report.findings.changed_files import unchecked_file_lines, unused_lines
+lazy from archlint.report.findings.code_notes import stale_origin_lines
+lazy from archlint.report.findings.gate_summary import change_lines, code_lines, headline
+lazy from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
+lazy from archlint.report.inventory import full_lines, unread_production_lines, without_unread_productions
+lazy from archlint.report.verdict import leaves_out_production, verdict_of
 
 _SYSTEMS_NAMED = 12
 
@@ -28,8 +31,6 @@ def footer(report: Report, options: RenderOptions, *, wraps: bool = False) -> st
     faults = [paint(line, "error", options.color) for line in lines_of(*map(fault_line, report.faults))]
     if options.quiet:
         return "".join(f"{line}\n" for line in faults)
-    from archlint.report.verdict import verdict_of
-
     summary = report.summary
     # Without these counts, "Passed" would seem to contradict the findings above it.
     counts = severity_counts(summary) + advice_suffix(summary.advice) if summary.advice else ""
@@ -59,9 +60,6 @@ def _change_lines(report: Report) -> list[str]:
     """Return the summary of the change, if the run compares two revisions."""
     if report.since is None:
         return []
-    from archlint.report.findings.changed_files import unchecked_file_lines, unused_lines
-    from archlint.report.findings.gate_summary import change_lines, code_lines, headline
-
     return [
         *code_lines(report, lists_all=True),
         *change_lines(report, report.since),
@@ -75,8 +73,6 @@ def origin_audit_lines(report: Report, *, lists_all: bool = True) -> list[str]:
     """Return the lines on the stale origins of an audit."""
     if report.origin_audit is None:
         return []
-    from archlint.report.findings.code_notes import stale_origin_lines
-
     return list(stale_origin_lines(report.origin_audit, lists_all=lists_all))
 
 
@@ -85,20 +81,14 @@ def inventory_lines(report: Report) -> list[str]:
     step = [f"{report.exclude_step}."] if report.exclude_step else []
     if report.inventory is None:
         return step
-    from archlint.report.inventory import full_lines, without_unread_productions
-
     contents = report.inventory if report.since else without_unread_productions(report.inventory)
     return [*full_lines(contents), *step]
 
 
 def production_lines(report: Report) -> list[str]:
     """Return the lines on the production environments that an audit left out, with the runs that check them."""
-    from archlint.report.verdict import leaves_out_production
-
     if report.inventory is None or not leaves_out_production(report):
         return []
-    from archlint.report.inventory import unread_production_lines
-
     live_systems = sum(bool(site.paths) for site in report.scope.own_sites.values())
     return list(unread_production_lines(report.inventory, live_systems))
 
@@ -135,8 +125,6 @@ def unread_system_lines(report: Report) -> Iterator[str]:
 
 def all_notes(report: Report) -> list[str]:
     """Return the report's notes and the notes of its closing lines, for formats without closing lines."""
-    from archlint.report.findings.changed_files import unused_lines
-
     # The reason for "Incomplete" comes first, because a comment cuts a long list.
     notes = [*production_lines(report), *report.notes, *other_system_lines(report), *unused_lines(report)]
     return [*notes, *origin_audit_lines(report), *uncompared_lines(report), *inventory_lines(report)]
@@ -195,8 +183,6 @@ def scope_line(report: Report) -> str:
 
 def not_checked_lines(report: Report, options: RenderOptions) -> list[str]:
     """Return a summary of what was not checked, or with `show_unknown` the missing fields of each component."""
-    from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
-
     entries = missing_field_lines(report) if options.show_unknown else []
     if entries:
         return [f"{HEADING}:", *(line for entry in entries for line in wrapped(entry, options.columns, "  ", "    "))]

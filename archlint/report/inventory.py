@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from archlint.files.inventory import Contents, Entry, Role, UnreadProductions
-from archlint.files.shell import shell_words
 from archlint.common.phrases import counted, first_few
 from archlint.common.records import replace
+from archlint.files.inventory import Contents, Entry, Role, UnreadProductions
+from archlint.files.shell import shell_words
 from archlint.report.style import visible
+lazy from archlint.importers.selection.rules import RULES
 
 _WIDTH = 80
 _RUNS_NAMED = 20
@@ -168,8 +169,6 @@ def _set_aside_lines(contents: Contents) -> Iterator[str]:
 
 def _likeliest_production(aside: Sequence[Entry]) -> Entry:
     """Return the skipped entry most likely to be production: one skipped for how it is used, not for its name."""
-    from archlint.importers.selection.rules import RULES
-
     inferring_rules = {rule.name for rule in RULES if rule.kind == "use"}
     inferred = [entry for entry in aside if entry.rule in inferring_rules]
     # A base file has a shorter name than its layers.

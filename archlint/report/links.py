@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.engine.findings.results import Report
 from archlint.common.records import replace
+from archlint.engine.findings.results import Report
 
 
 def with_links(report: Report, manual: str) -> Report:

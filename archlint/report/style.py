@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+lazy from html import escape
+lazy from unicodedata import category, east_asian_width
 
 from archlint.common.phrases import on_one_line
 
@@ -67,8 +69,6 @@ def display_width(text: str) -> int:
     """Return the terminal columns that printable text takes: two for a wide character, none for a combining one."""
     if text.isascii():
         return len(text)
-    from unicodedata import category, east_asian_width
-
     spacing = (character for character in text if category(character) not in ("Mn", "Me", "Cf"))
     return sum(2 if east_asian_width(character) in ("W", "F") else 1 for character in spacing)
 
@@ -117,8 +117,6 @@ def _unbroken_parts(text: str, room: int) -> Iterator[str]:
 
 def escape_html(text: str) -> str:
     """Return the text escaped for HTML or SVG, also for attributes, with control characters made visible."""
-    from html import escape  # its table of entities is large
-
     return escape(visible(text))
 
 

@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
+from archlint.common.phrases import as_sentence, listed, listed_names
+from archlint.common.records import dataclass
 from archlint.engine import exit_codes
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
 from archlint.files.hook import PASS_RANGE
-from archlint.common.phrases import as_sentence, listed, listed_names
 from archlint.plugin import ERROR, WARNING, Trait
-from archlint.common.records import dataclass
 from archlint.report.comment_heading import NEEDS_REVIEW, PASSED
 from archlint.report.style import visible
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
+lazy from archlint.engine.findings.results import Report, ReportedFinding
 
 _FAIL_LEVELS = {"error": "", "warning": "Warnings also fail this run.", "info": "Any finding fails this run."}
 _UNREAD_PATHS_NAMED = 2

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from functools import cache, lru_cache
 
-from archlint.knowledge.parsing import rows_of
 from archlint.common.name_words import words_of_name
+from archlint.knowledge.parsing import rows_of
 
 _REMEMBERED_NAMES = 8192
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.manifest.text.problems import Problem, Related
 from archlint.system.elements import (
@@ -30,11 +30,9 @@ from archlint.system.elements import (
     Topic,
     Transaction,
 )
-
-if TYPE_CHECKING:
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.manifest.manifest import Manifest
-    from archlint.manifest.text.reader import Document
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.manifest.manifest import Manifest
+lazy from archlint.manifest.text.reader import Document
 
 # Section of the manifest, attribute of System, class of its elements; the order settles which of two
 # components of one name counts as the first.

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from archlint.common.records import dataclass
 from archlint.system.elements import Element, Outside
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _NAME_PATTERN = r"x-[a-z0-9]+(-[a-z0-9]+)*\Z"
 

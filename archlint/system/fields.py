@@ -6,12 +6,13 @@ from collections.abc import Iterator
 from math import isclose
 from typing import Any
 
+from archlint.common.records import dataclass
 from archlint.manifest.names import normal
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.manifest.units import Ranged
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, stated
+lazy from archlint.knowledge.catalogue import Catalogue
 
 _NAME_FIELDS = (*NAMING, "kind")
 """The fields that identify an item of a list. The probes of a component are identified by their kinds."""
@@ -141,8 +142,6 @@ def _min_and_max(value: Any) -> tuple[Any, Any]:
 
 def _is_same_technology(first: str, second: str) -> bool:
     """Return whether two `name@version` texts mean one technology, allowing aliases and less exact versions."""
-    from archlint.knowledge.catalogue import Catalogue
-
     catalogue = Catalogue()
     first_name, _, first_version = first.partition("@")
     second_name, _, second_version = second.partition("@")

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from archlint.manifest.text.problems import Correction, Path
 from archlint.common.phrases import closest_name
 from archlint.common.records import dataclass, field
+from archlint.manifest.text.problems import Correction, Path
 from archlint.system.elements import Client, Component, Job, Network, Outside, Service, System, Topic
+lazy from archlint.manifest.names import meant_topic
+lazy from archlint.manifest.spelling import is_near
+lazy from archlint.manifest.text.writing import flow
 
 NAMES_SHOWN = 6
 COMPARISONS = 50_000
@@ -114,8 +117,6 @@ class Directory:
         if self.comparisons <= 0:
             return None
 
-        from archlint.manifest.spelling import is_near
-
         candidates = list(names)
         self.comparisons -= len(candidates)
         return closest_name(name, [other for other in candidates if is_near(name, other)], similarity=0)
@@ -156,8 +157,6 @@ def fix_for_topic(system: System, reference: str, near: str) -> str | None:
 
     A new topic goes to the broker `near`, if that is a broker.
     """
-    from archlint.manifest.names import meant_topic
-
     head, _, name = reference.partition("/")
     if head in system.caches or head in system.datastores:
         return _fix_for_queue_in_store(system, head, name)
@@ -181,8 +180,6 @@ def fix_for_topic(system: System, reference: str, near: str) -> str | None:
 
 def _fix_for_queue_in_store(system: System, store: str, name: str) -> str:
     """Return the hint for a cache or datastore that is used as a queue: declare a broker that runs on it."""
-    from archlint.manifest.text.writing import flow  # only for a suggestion
-
     topic = name or "default"
     technology = system.caches[store].spec.technology if store in system.caches else None
     fields = {"technology": technology} if technology else {}

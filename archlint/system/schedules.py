@@ -8,8 +8,8 @@ from functools import cache
 from itertools import pairwise
 
 from archlint.common.records import NamedTuple
-from archlint.system.elements import Job
 from archlint.common.time_units import DAY, HOUR, MINUTE
+from archlint.system.elements import Job
 
 _ALIASES = {
     "hourly": "0 * * * *", "daily": "0 0 * * *", "midnight": "0 0 * * *", "nightly": "0 0 * * *",

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, ClassVar, Self
+from typing import ClassVar, Self
 
 from archlint.system.elements import Element, System
-
-if TYPE_CHECKING:
-    from archlint.manifest.models.changes import ChangeSpec as ChangeSpec
-    from archlint.manifest.models.guards import GuardSpec
-    from archlint.manifest.models.operations import AlarmSpec
-    from archlint.manifest.models.patterns import FilterSpec, ProjectionSpec, ReservationSpec, ShadowSpec
-    from archlint.manifest.models.patterns import SnapshotSpec as SnapshotSpec
+lazy from archlint.manifest.models.changes import ChangeSpec as ChangeSpec
+lazy from archlint.manifest.models.guards import GuardSpec
+lazy from archlint.manifest.models.operations import AlarmSpec
+lazy from archlint.manifest.models.patterns import FilterSpec, ProjectionSpec, ReservationSpec, ShadowSpec
+lazy from archlint.manifest.models.patterns import SnapshotSpec as SnapshotSpec
 
 
 class Named(Element):

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+import datetime
 
 from archlint.common.records import NamedTuple
 from archlint.system.elements import Element, Path, System
-
-if TYPE_CHECKING:
-    import datetime
-
-    from archlint.manifest.models.waivers import WaiverSpec
-    from archlint.manifest.text.problems import Place
+lazy from archlint.manifest.models.waivers import WaiverSpec
+lazy from archlint.manifest.text.problems import Place
 
 
 class Mistake(NamedTuple):

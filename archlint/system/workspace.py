@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from archlint.common.phrases import listed
+from archlint.common.records import dataclass, field, replace
 from archlint.manifest.loading import Loaded, as_corrected
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.problems import Problem, Related
-from archlint.common.phrases import listed
-from archlint.common.records import dataclass, field, replace
 from archlint.system.build import build_system
 from archlint.system.dependencies import join_replicas
 from archlint.system.elements import System
@@ -17,10 +17,8 @@ from archlint.system.implied_calls import implied_waits
 from archlint.system.linking import link_backends, link_system
 from archlint.system.references import Directory
 from archlint.system.spellings import add_publishes_of_calls
-
-if TYPE_CHECKING:
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.manifest.text.reader import Document
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.manifest.text.reader import Document
 
 
 @dataclass(slots=True)
@@ -106,8 +104,6 @@ def _problems_after_corrections(document: Document, technologies: Catalogue | No
 
 def _unknown_technologies(system: System, technologies: Catalogue | None) -> Iterator[Problem]:
     """Yield what the check MAN015 would report, because no check runs on an invalid manifest."""
-    from archlint.knowledge.catalogue import Catalogue
-
     catalogue = technologies or Catalogue()
     for component in system.components.values():
         technology = getattr(component.spec, "technology", None)

@@ -10,6 +10,7 @@ from archlint.analysis.capabilities.guaranteed import Answer, Missing
 from archlint.analysis.capabilities.journeys import Journey
 from archlint.analysis.capabilities.requirements import Requirement
 from archlint.checks.fixes.spare_replicas import advise_spare_replica_first
+from archlint.common.records import NamedTuple
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -24,7 +25,6 @@ from archlint.plugin import (
     given,
     stated,
 )
-from archlint.common.records import NamedTuple
 
 
 class Breach(NamedTuple):

@@ -13,6 +13,7 @@ from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.technology import runs
 from archlint.checks.capabilities.breaches import Breach
 from archlint.checks.fixes.outboxes import advise_instead_of_drop
+from archlint.common.time_units import DAY
 from archlint.plugin import (
     ERROR,
     Component,
@@ -24,7 +25,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.time_units import DAY
 
 _SERVER_TLS_SETTINGS = ("ssl", "sslmode", "tls", "TransitEncryptionEnabled")
 _DRIVER_TLS_SETTINGS = ("sslmode", "PGSSLMODE")

@@ -19,6 +19,7 @@ from archlint.checks.capabilities.breaches import Breach, Undetermined
 from archlint.checks.capabilities.verdicts import Verdict, verdicts_of
 from archlint.plugin import ERROR, Finding, Flow, Related, System, Unknown, check
 from archlint.system.naming import name_flows
+lazy from archlint.checks.capabilities.fresh_reads import max_staleness_breaches
 
 HARM: Mapping[str, int] = MappingProxyType(
     {
@@ -229,8 +230,6 @@ def _check_each_requirement(system: System, analyses: Analyses) -> tuple[list[Ve
 def _staleness_breaches(system: System, analyses: Analyses) -> Iterator[Breach | Unknown]:
     """Yield the breaches of all calls that set `max_staleness`, or Unknown where a fact is missing."""
     if bounded := [call for call in system.calls if call.spec.max_staleness is not None]:
-        from archlint.checks.capabilities.fresh_reads import max_staleness_breaches
-
         yield from (outcome for call in bounded for outcome in max_staleness_breaches(call, analyses))
 
 

@@ -14,8 +14,8 @@ from archlint.analysis.replication.writes import has_one_writer
 from archlint.analysis.requests.slo_scope import window_of
 from archlint.checks.capabilities.breaches import Breach
 from archlint.checks.capabilities.growth import replica_limit_breaches, serial_work_breaches, weak_scaling_breaches
-from archlint.fix import manual_step
 from archlint.common.phrases import listed
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     Cache,

@@ -13,8 +13,9 @@ from archlint.analysis.capabilities.places import unknown_at
 from archlint.analysis.capabilities.requirements import Entrance, Requirement, entrances, stated_labels
 from archlint.analysis.capabilities.unread_settings import unread_settings
 from archlint.checks.capabilities.breaches import Breach, Hop, Rule, Satisfied, Undetermined
-from archlint.plugin import Component, System, Unknown
 from archlint.common.records import NamedTuple
+from archlint.plugin import Component, System, Unknown
+lazy from archlint.checks.capabilities.stated_levels import SHOWN_BY
 
 State: TypeAlias = Literal["broken", "not known", "holds"]
 
@@ -107,11 +108,9 @@ def _check_hops(requirement: Requirement, route: Journey, analyses: Analyses) ->
     for breach in [hop for hop in hops if isinstance(hop, Breach)]:
         hops += (other._replace(explains=breach.explains, reported=breach.reported) for other in breach.others)
     # The rules in these modules only find breaches, so `SHOWN_BY` adds the evidence that the capability holds.
-    if capability not in RULES or RULES[capability].startswith(_MODULES_NEEDING_PROOF):
-        from archlint.checks.capabilities.stated_levels import SHOWN_BY
-
-        if capability in SHOWN_BY:
-            hops += SHOWN_BY[capability](route, analyses)
+    needs_proof = capability not in RULES or RULES[capability].startswith(_MODULES_NEEDING_PROOF)
+    if needs_proof and capability in SHOWN_BY:
+        hops += SHOWN_BY[capability](route, analyses)
     # An unrecognised setting may undo a capability that the component otherwise provides.
     for component in [hop.at for hop in hops if isinstance(hop, Satisfied) and isinstance(hop.at, Component)]:
         for owner, setting in unread_settings(component, capability, route):

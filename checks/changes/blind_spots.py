@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.fix import Fix, either
 from archlint.common.phrases import as_sentence, first_few
+from archlint.fix import Fix, either
 from archlint.plugin import ERROR, WARNING, Iterator, check
 from archlint.production.blind_spots import LessStated, LostPart, how_to_paste
 from archlint.production.findings import FileFinding

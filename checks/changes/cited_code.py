@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.fix import Alternative, Fix
 from archlint.common.phrases import listed, listed_fields, upper_first
+from archlint.fix import Alternative, Fix
 from archlint.plugin import WARNING, Trait, check, show
 from archlint.production.blind_spots import how_to_paste
 from archlint.production.cited_code import ChangedCode, UncitedPayment

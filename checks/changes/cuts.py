@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.checks.changes import guarded
 from archlint.checks.changes.value_pairs import changed_values, object_values, resource_values
+from archlint.common.records import dataclass
 from archlint.production.changes import (
     Revisions,
     base_backup_jobs,
@@ -35,7 +36,6 @@ from archlint.production.schedulers import may_be_scheduler
 from archlint.production.stores import store_at
 from archlint.production.value_edits import ValueEdit
 from archlint.production.workloads import SCALED
-from archlint.common.records import dataclass
 
 _LIFECYCLES = ("_lifecycle_configuration", "_management_policy")
 _TARGETS = ("_service", "_autoscaling_group", "_attachment")

@@ -11,6 +11,7 @@ from archlint.production.edited_fields import EditedField
 from archlint.production.findings import FileFinding
 from archlint.production.objects import Object
 from archlint.production.resources import Resource
+lazy from archlint.checks.changes.store_findings import findings_in_files
 
 
 @check("CHG001", "store-destroyed", severity=WARNING, core=True, harm=5, when=3, traits=(Trait.LOSES_DATA,))
@@ -82,8 +83,6 @@ def store_destroyed(change: Change[Object | Resource] | EditedField, revisions: 
         }
     """
     if not isinstance(change, EditedField):
-        from archlint.checks.changes.store_findings import findings_in_files
-
         yield from findings_in_files(change, revisions)
     elif change.effect == "replaced" and change.shown:
         yield FileFinding(

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from archlint.checks.changes import guarded
 from archlint.checks.changes.value_pairs import changed_values
 from archlint.checks.changes.weakenings import provides_safeguard
+from archlint.common.records import NamedTuple
 from archlint.production.changes import Change, Revisions, base_backup_jobs
 from archlint.production.dumps import ANY_ENGINE, BackupJob, backup_jobs, is_datastore, store_name, text_of
 from archlint.production.identity import Address
@@ -14,7 +15,6 @@ from archlint.production.naming import name_address, name_list
 from archlint.production.objects import Object
 from archlint.production.parts import Origin, Part
 from archlint.production.resources import Resource
-from archlint.common.records import NamedTuple
 
 
 class LostBackup(NamedTuple):

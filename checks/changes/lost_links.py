@@ -14,6 +14,7 @@ from archlint.production.findings import FileFinding, key_in_file
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.links import AddressLink, Consumer, Link, Links, MountLink, QueueLink
 from archlint.production.naming import name_address, name_list, short_list
+lazy from archlint.production.references import broken_references
 
 AnyLink = TypeVar("AnyLink", bound=Link)
 _PRIVATE_DOMAINS = (".svc", ".cluster.local", ".internal", ".flycast")
@@ -295,8 +296,6 @@ def _has_lost_port(old: AddressLink, new: AddressLink) -> bool:
 
 def _is_reported_as_missing(link: AddressLink, revisions: Revisions) -> bool:
     """Return whether the change removes the link's host, which CHG003 reports."""
-    from archlint.production.references import broken_references
-
     return any((use.kind, use.name) == ("host", link.host) for use in broken_references(revisions))
 
 

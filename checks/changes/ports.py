@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.common.records import dataclass, replace
 from archlint.production.certainty import is_certain
 from archlint.production.changes import Revisions
 from archlint.production.containers import target_of
@@ -13,7 +14,6 @@ from archlint.production.objects import Object
 from archlint.production.parts import Part
 from archlint.production.references import backends_of
 from archlint.production.workloads import Workload
-from archlint.common.records import dataclass, replace
 
 _PROBES = ("livenessProbe", "readinessProbe", "startupProbe")
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.checks.changes.lost_links import paired
+from archlint.common.records import dataclass
 from archlint.production.changes import Revisions
 from archlint.production.identity import Address
 from archlint.production.links import Links, QueueNames
-from archlint.common.records import dataclass
 
 _FLAGS_OF_WORKERS = ("-Q", "-q", "--queue", "--queues")
 

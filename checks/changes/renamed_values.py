@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from difflib import SequenceMatcher
 
 from archlint.checks.changes.value_pairs import changed_values
+from archlint.common.records import dataclass
 from archlint.production.changes import Revisions
 from archlint.production.charts import Path, RenderedChart
 from archlint.production.findings import key_in_file
@@ -13,7 +14,6 @@ from archlint.production.identity import TERRAFORM, Address
 from archlint.production.inputs import RootVariables
 from archlint.production.parts import Origin, Part
 from archlint.production.values import plain
-from archlint.common.records import dataclass
 
 _MIN_SIMILARITY = 0.6
 """The share of equal characters from which two names count as the same, as in `difflib.get_close_matches`."""

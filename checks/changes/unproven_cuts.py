@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.plugin import INFO, Trait, check, either
 from archlint.production.changes import Revisions, base_backup_jobs
@@ -11,12 +10,12 @@ from archlint.production.edited_fields import EditedField
 from archlint.production.findings import FileFinding
 from archlint.production.naming import name_address, name_list
 from archlint.production.objects import Object
-
-if TYPE_CHECKING:
-    from archlint.checks.changes.cuts import Cut
-    from archlint.checks.changes.lost_backups import LostBackup
-    from archlint.checks.changes.queue_names import AbandonedQueue, HalfRename
-    from archlint.production.resources import Resource
+lazy from archlint.checks.changes.cuts import Cut, cut_by_deletion, cut_values
+lazy from archlint.checks.changes.lost_backups import LostBackup, lost_backups
+lazy from archlint.checks.changes.queue_names import AbandonedQueue, HalfRename, abandoned_queues, half_renames
+lazy from archlint.checks.changes.value_words import edit_in_words, key_in_words
+lazy from archlint.checks.changes.volumes import may_lose_data, unproven_mount_edit
+lazy from archlint.production.resources import Resource
 
 _LOWER_LIMITS = {
     "capacity": "the remaining capacity can handle peak load",
@@ -152,14 +151,8 @@ def _field_finding(field: EditedField) -> FileFinding:
 
 
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
-    from archlint.checks.changes.cuts import cut_by_deletion, cut_values
-    from archlint.checks.changes.queue_names import abandoned_queues, half_renames
-    from archlint.checks.changes.volumes import may_lose_data, unproven_mount_edit
-
     yield from map(_cut_finding, cut_values(revisions))
     if base_backup_jobs(revisions):
-        from archlint.checks.changes.lost_backups import lost_backups
-
         yield from (_backup_finding(loss) for loss in lost_backups(revisions) if not loss.is_certain)
     yield from map(_half_rename_finding, half_renames(revisions))
     yield from map(_abandoned_queue_finding, abandoned_queues(revisions))
@@ -257,8 +250,6 @@ def _mount_finding(old: Resource, new: Resource | None, edit: str) -> FileFindin
 
 
 def _cut_finding(cut: Cut) -> FileFinding:
-    from archlint.checks.changes.value_words import edit_in_words, key_in_words
-
     value = cut.value
     edit = edit_in_words(cut.address, value)
     lowers_limit = cut.name in _LOWER_LIMITS

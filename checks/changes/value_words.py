@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 
+from archlint.common.records import dataclass
 from archlint.production.charts import KNOWN_CHART
 from archlint.production.defaults import default_of
 from archlint.production.identity import Address
 from archlint.production.parts import Part
 from archlint.production.safeguards import NONE, OFF, ON, SET, level_of
 from archlint.production.value_edits import ValueEdit
-from archlint.common.records import dataclass
 
 _KEYS_SHOWN = 3
 _SECRET_PATTERN = re.compile(r"(?i)secret|sensitive|ssm(_|::)parameter")

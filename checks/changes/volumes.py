@@ -18,6 +18,7 @@ from archlint.production.objects import Object
 from archlint.production.parts import gaps_of
 from archlint.production.resources import Resource
 from archlint.production.stores import store_at
+lazy from archlint.checks.changes.pruning import has_keep_annotation, is_deleted
 
 _CLAIM = "PersistentVolumeClaim"
 
@@ -32,8 +33,6 @@ def object_findings(old: Object, new: Object | None, is_renamed: bool, revisions
     elif _has_claim_templates(old):
         yield from _stateful_set_findings(old, new, revisions)
     elif (store := store_at(old.address)) and not _is_on_manual_volume(old):
-        from archlint.checks.changes.pruning import has_keep_annotation
-
         is_kept = has_keep_annotation(old) if new else not _is_deleted(old, revisions)
         if is_kept:
             return
@@ -128,8 +127,6 @@ def _namespace_may_lose_data(namespace: Object, revisions: Revisions) -> bool:
 
 def _is_deleted(old: Object, revisions: Revisions) -> bool | None:
     """Return whether the deploy deletes a removed object, or None if it isn't known whether it prunes."""
-    from archlint.checks.changes.pruning import is_deleted
-
     # It may still be deployed from a file that isn't read.
     return not revisions.is_out_of_sight(old) and is_deleted(old, revisions)
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.plugin import WARNING, Trait, Unknown, check, either
 from archlint.production.changes import Revisions, base_backup_jobs, traffic_of
@@ -13,10 +12,13 @@ from archlint.production.identity import COMPOSE, TERRAFORM
 from archlint.production.naming import name_address, short_list
 from archlint.production.objects import Object
 from archlint.production.resources import Resource
-
-if TYPE_CHECKING:
-    from archlint.checks.changes.lost_backups import LostBackup
-    from archlint.checks.changes.weakenings import Weakening
+lazy from archlint.checks.changes import guarded
+lazy from archlint.checks.changes.lost_backups import LostBackup, lost_backups
+lazy from archlint.checks.changes.unknown_safeguards import edited_unknown_safeguards
+lazy from archlint.checks.changes.value_words import edit_in_words, key_in_words
+lazy from archlint.checks.changes.weakenings import Weakening, provides_safeguard, weakenings
+lazy from archlint.production.safeguards import NONE, SET, type_of, weakened_safeguard
+lazy from archlint.production.stores import store_at
 
 HARMS = {
     "copies": "a single failure takes it down",
@@ -157,13 +159,8 @@ def _summary(key: str, owner: str) -> str:
 
 
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
-    from archlint.checks.changes.unknown_safeguards import edited_unknown_safeguards
-    from archlint.checks.changes.weakenings import weakenings
-
     jobs = {job.thing.address for job in base_backup_jobs(revisions)}
     if jobs:
-        from archlint.checks.changes.lost_backups import lost_backups
-
         yield from (_backup_finding(loss) for loss in lost_backups(revisions) if loss.is_certain)
     for thing in revisions.deleted:
         if thing.address not in jobs:
@@ -197,8 +194,6 @@ def _backup_finding(loss: LostBackup) -> FileFinding:
 
 
 def _weakening_finding(weakening: Weakening, revisions: Revisions) -> FileFinding:
-    from archlint.checks.changes.value_words import edit_in_words, key_in_words
-
     value = weakening.value
     address = weakening.address
     name = key_in_words(value)
@@ -232,9 +227,6 @@ def _deleted_safeguard_findings(guard: Object | Resource, revisions: Revisions) 
     if isinstance(guard, Resource) and guard.address.format == COMPOSE:
         yield from _lost_volume_findings(guard, revisions)
         return
-    from archlint.checks.changes import guarded
-    from archlint.production.safeguards import NONE, SET, type_of, weakened_safeguard
-
     # safeguards.tsv lists a deletion as its type changing from "set" to "none".
     safeguard = weakened_safeguard([type_of(guard.address)], before=SET, after=NONE)
     if safeguard is None or guarded.may_remain(guard, revisions):
@@ -286,8 +278,6 @@ def _exposed_objects(guard: Object, revisions: Revisions) -> list[Object]:
     """
     if guard.plain_kind.endswith(("Backup", "Snapshot")) and not guard.spec["schedule"]:  # one run, not a schedule
         return []
-    from archlint.checks.changes import guarded
-
     after = revisions.after
     still_protected = set()
     for other_guard in after.objects.of(guard.kind):
@@ -304,8 +294,6 @@ def _exposed_resources(guard: Resource, safeguard: str, revisions: Revisions) ->
     is_suspended = guard.at("versioning_configuration", "status").text() not in (None, "Enabled")
     if is_suspended or guard.type.endswith("_snapshot"):
         return []  # suspended versioning and a one-off snapshot give no ongoing protection
-    from archlint.checks.changes import guarded
-
     if guarded.is_replaced(guard, revisions):
         return []
     remaining = guarded.remaining_resources(guard, revisions) or []
@@ -314,12 +302,8 @@ def _exposed_resources(guard: Resource, safeguard: str, revisions: Revisions) ->
         if not notifies:
             return []
         return [resource for resource in remaining if not resource.type.endswith(_NOTIFICATION_TYPES)]
-    from archlint.production.stores import store_at
-
     # A backup selection refers to its plan and role as well as its stores, and only to those if it selects by tag.
     stores = [resource for resource in remaining if store_at(resource.address)]
     if not stores:
         return remaining
-    from archlint.checks.changes.weakenings import provides_safeguard
-
     return [store for store in stores if not provides_safeguard(store.body.part, safeguard)]

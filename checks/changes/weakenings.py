@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator
 from archlint.checks.changes import guarded
 from archlint.checks.changes.leftovers import is_retired_dead_letter_queue
 from archlint.checks.changes.value_pairs import changed_values, object_values, resource_values
+from archlint.common.records import dataclass, replace
 from archlint.production.certainty import GUESS, Guess
 from archlint.production.changes import Revisions, compared_inputs, compared_objects, compared_resources
 from archlint.production.defaults import default_of, setting_defaults
@@ -30,7 +31,6 @@ from archlint.production.stores import store_at
 from archlint.production.value_edits import ValueEdit
 from archlint.production.values import Value
 from archlint.production.workloads import SCALED
-from archlint.common.records import dataclass, replace
 
 _REPLICAS = ("spec", "replicas")
 _SAFEGUARDS_OF_SEVERAL_REPLICAS = ("budget", "spread", "rollout")

@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.plugin import Citation
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.stated_limits import Limit
+lazy from archlint.analysis.limits.stated_limits import Limit
 
 
 def cite_limit(limit: Limit, *, is_verified: bool) -> Citation:

@@ -8,8 +8,8 @@ from typing import TypeVar
 
 from archlint.analysis.analyses import Analyses, with_typical_round_trips
 from archlint.analysis.values import unless_undecided
-from archlint.plugin import Element, Finding, NotApplicable, Unknown, show
 from archlint.common.records import replace
+from archlint.plugin import Element, Finding, NotApplicable, Unknown, show
 from archlint.system.elements import AbsentOperand
 
 _Subject = TypeVar("_Subject", bound=Element)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import Generic, TypeVar
 
-from archlint.plugin import Severity
 from archlint.common.records import dataclass
+from archlint.plugin import Severity
 
 Case = TypeVar("Case")
 

@@ -9,8 +9,8 @@ from archlint.analysis.formulas.utilisation import HEADROOM
 from archlint.analysis.load.connections.callers import of_processes, time_in_bulkhead
 from archlint.analysis.load.instances import rate_of_one, scale
 from archlint.analysis.load.overload.breakers import FEW
-from archlint.plugin import Call, Component, Known, Remedy, quoted_edit, show, stated
 from archlint.common.records import replace
+from archlint.plugin import Call, Component, Known, Remedy, quoted_edit, show, stated
 from archlint.system.naming import name_targets
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, round_up
@@ -11,9 +10,7 @@ from archlint.analysis.limits.connections import ConnectionLimit
 from archlint.analysis.limits.setting_maxima import Maximum, maximum_of
 from archlint.analysis.technology import known_technology
 from archlint.plugin import Component, Network, Remedy, edit
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.stated_limits import Limit
+lazy from archlint.analysis.limits.stated_limits import Limit
 
 
 def raise_connection_limit(server: Component, limit: ConnectionLimit, connections: float, analyses: Analyses) -> Remedy:

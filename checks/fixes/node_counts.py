@@ -12,8 +12,8 @@ from archlint.analysis.usage.node_pools import Room, nodes_with_room, rooms_of
 from archlint.analysis.usage.resources import usages
 from archlint.analysis.usage.survivors import guests_of
 from archlint.checks.fixes.replica_counts import consumers_for_replicas, edit_instances
-from archlint.plugin import Component, Known, Remedy, Service, either, quoted_edit, stated
 from archlint.common.records import replace
+from archlint.plugin import Component, Known, Remedy, Service, either, quoted_edit, stated
 
 
 def survive_host_loss(loss: HostLoss, healthy: list[Usage], analyses: Analyses) -> Remedy | None:

@@ -11,8 +11,8 @@ from archlint.analysis.replication.documented_setups import Setup
 from archlint.analysis.settings.configuration import Setting, flag
 from archlint.analysis.settings.stated_settings import StatedSettings
 from archlint.analysis.technology import known_technology, runs
-from archlint.plugin import NONE, Cache, Component, stated
 from archlint.common.records import replace
+from archlint.plugin import NONE, Cache, Component, stated
 
 _INSTRUCTION = ". Give each node an append-only file on a persistent disk"
 

@@ -39,6 +39,7 @@ from archlint.plugin import (
 )
 from archlint.system.elements import NONE, present
 from archlint.system.naming import name_element
+lazy from archlint.analysis.load.connections.poolers import keeps_sessions
 
 MAX_NAMED = 4
 """The most pools that a message lists."""
@@ -153,8 +154,6 @@ def fewer_connections(
 
 def _limit_pooler(pooler: Component, connections: int) -> Remedy:
     """Return the instruction to let each node of a pooler open only this many connections, without a period."""
-    from archlint.analysis.load.connections.poolers import keeps_sessions
-
     advice = f"Limit each '{pooler.label}' node to " + edit_pooler_size(pooler, connections) + " connections"
     sessions = sum(pool.deploying for pool in lasting_pools(pooler)) if keeps_sessions(pooler) else 0
     if sessions > connections * serving_nodes(pooler):  # the other sessions would hang

@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.replication.writes import primary_of
 from archlint.plugin import Call, Component, Fix, implied_edit, quoted_edit
-
-if TYPE_CHECKING:
-    from archlint.analysis.capabilities.staleness import OldRead
+lazy from archlint.analysis.capabilities.staleness import OldRead
 
 
 def to_primary(call: Call, copy: Component) -> Fix:

@@ -44,6 +44,7 @@ from archlint.checks.fixes.replication import (
 )
 from archlint.checks.fixes.settings import quote_settings, setting_field
 from archlint.checks.fixes.zone_lists import in_new_zones, names_in_brackets, zones_to_state
+from archlint.common.records import replace
 from archlint.fix import joined, manual_step, only_precautions
 from archlint.plugin import (
     NONE,
@@ -60,7 +61,7 @@ from archlint.plugin import (
     quoted_edit,
     stated,
 )
-from archlint.common.records import replace
+lazy from archlint.analysis.limits.configured_fields import setting_that_states
 
 _ZONES_OF_A_QUORUM = 3
 _KAFKA_OFFSETS_REPLICATION = "offsets.topic.replication.factor"
@@ -209,8 +210,6 @@ def _and_leave_standalone_mode(store: Component) -> Remedy:
     """Return the clause that removes the setting which keeps the store's nodes from replicating, or ""."""
     if stated(store.spec, "replication.mode") != NONE:
         return ""
-    from archlint.analysis.limits.configured_fields import setting_that_states
-
     setting = setting_that_states(store, "replication.mode", NONE)
     if setting is None:
         return ""

@@ -13,6 +13,8 @@ from archlint.analysis.technology import behaves, runs_itself, states_technology
 from archlint.checks.fixes.persistence import with_persistence
 from archlint.checks.fixes.replication import fields_to_keep_waiting, needs_two_standbys, wait_for_either_standby
 from archlint.plugin import Broker, Component, Network, Service, stated
+lazy from archlint.analysis.capabilities.requirements import Requirement, stated_labels
+lazy from archlint.production.schedulers import has_scheduler_name
 
 AUTOMATIC_FAILOVER = "failover: {automatic: true}"
 _RUN = "Run at least {count} {instances} of {name} {apart}"
@@ -50,8 +52,6 @@ def setup_of(component: Component) -> Setup:
 
 
 def _must_keep_every_write(store: Component) -> bool:
-    from archlint.analysis.capabilities.requirements import Requirement, stated_labels
-
     required = {label.capability for label in stated_labels(store.system) if isinstance(label, Requirement)}
     return rpo_of(store, "instance") == 0 or not required.isdisjoint(("DurableWrite", "LinearizableWrite"))
 
@@ -124,8 +124,6 @@ def _may_be_scheduler(component: Component) -> bool:
     """Return whether a service is named like a scheduler, and does not declare whether it is a `singleton`."""
     if not isinstance(component, Service) or component.spec.singleton is not None or component.spec.stateful:
         return False
-    from archlint.production.schedulers import has_scheduler_name
-
     return has_scheduler_name(component.name)
 
 

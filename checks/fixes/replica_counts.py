@@ -17,6 +17,7 @@ from archlint.checks.findings.counts import edit_count
 from archlint.checks.fixes.alternatives import quoted_on_each
 from archlint.fix import joined, named_edit
 from archlint.plugin import Component, Consume, Fix, Remedy, edit, given, implied_edit, show, stated
+lazy from archlint.checks.fixes.partition_counts import enough_partitions
 
 
 def count_that_leaves(component: Component, busy: float) -> int | None:
@@ -131,8 +132,6 @@ def partitions_for_survivors(consume: Consume, count: int, left: int, analyses: 
 
 def more_partitions(topic: Component, needed: int, analyses: Analyses) -> Remedy:
     """Return "`partitions` on 'orders' to N", where N is at least `needed` and meets the topic's other limits."""
-    from archlint.checks.fixes.partition_counts import enough_partitions
-
     count = enough_partitions(topic, needed, analyses)
     return f"`partitions` on '{topic.short_label}' to " + edit("partitions", count, topic)
 

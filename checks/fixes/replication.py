@@ -27,6 +27,7 @@ from archlint.plugin import (
     quoted_edit,
     stated,
 )
+lazy from archlint.checks.fixes.spare_replicas import edit_copies
 
 _PRIMARY_AND_TWO_STANDBYS = 3
 
@@ -166,8 +167,6 @@ def _separate_standby(store: Component) -> Component | None:
 
 def _spare_for_majority(store: Component) -> Remedy:
     """Return the sentence that adds a replica if a majority would need them all, without a full stop; or ""."""
-    from archlint.checks.fixes.spare_replicas import edit_copies
-
     if arbiters_of(store):
         voters = stated(store.spec, "replication.voters")
         return ". First replace each arbiter with a data-bearing member" + edit_copies(store, voters)

@@ -11,8 +11,9 @@ from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.load.partition_keys import Key, key_of
 from archlint.analysis.load.partitions.hot_keys import hot_key, is_split_somehow, shortfalls_of_key
 from archlint.analysis.protections.model import Shortfall, assumed_by
-from archlint.fix import Alternative, FieldEdit, in_lower_case
 from archlint.common.phrases import upper_first
+from archlint.common.records import replace
+from archlint.fix import Alternative, FieldEdit, in_lower_case
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -28,7 +29,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
 
 ASK = "Declare how many sub-keys the hottest key is split into (`partition_key.split`). If that isn't enough,"
 _NO_SPLIT = "the key isn't split"

@@ -22,9 +22,9 @@ from archlint.analysis.timing.retry_policy import (
 )
 from archlint.analysis.timing.slow_targets import Work, rounds, tries_of_slow
 from archlint.checks.fixes.alternatives import listed_changes, with_edits_of
+from archlint.common.records import dataclass
 from archlint.fix import joined
 from archlint.plugin import Call, Caller, Component, Fix, Known, Remedy, edit, stated
-from archlint.common.records import dataclass
 from archlint.system.implied_calls import ways_in
 from archlint.system.naming import name_targets
 

@@ -11,6 +11,8 @@ from archlint.analysis.limits.counters import CounterRange, counts_only_signed, 
 from archlint.analysis.limits.forecasts import Forecast, forecast_for
 from archlint.checks.findings.forecast_evidence import forecast_evidence
 from archlint.checks.findings.harms import OUTAGE
+from archlint.common.records import dataclass, replace
+from archlint.common.time_units import DAY, MONTH
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -25,8 +27,6 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
-from archlint.common.records import dataclass, replace
-from archlint.common.time_units import DAY, MONTH
 
 NEAR = 0.8
 """Share of the range from which a counter is reported, whatever its rate."""

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.technology import LIMIT_KEYS, may_have_limits
 from archlint.checks.fixes.purposes import WITHIN_LIMIT
+from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -22,11 +21,12 @@ from archlint.plugin import (
     Unknown,
     check,
 )
-from archlint.common.records import replace
-
-if TYPE_CHECKING:  # at run time, these are only imported if a manifest names a technology
-    from archlint.analysis.limits.comparison import Breach, Comparison
-    from archlint.analysis.limits.technology_limits import Level
+lazy from archlint.analysis.limits.comparison import Breach, Comparison
+lazy from archlint.analysis.limits.growth import Growth, growth_of
+lazy from archlint.analysis.limits.technology_limits import Level
+lazy from archlint.checks.limits.configured_limits import configured_value_finding
+lazy from archlint.checks.limits.field_targets import with_field_target
+lazy from archlint.checks.limits.limit_findings import finding_of, with_nodes_for_copies
 
 
 @check(
@@ -281,8 +281,6 @@ def _limit_findings(component: Component, analyses: Analyses, level: Level) -> I
         if breach.level == level and not _is_minimum_for_single_node(breach):
             yield _breach_finding(breach, comparison, analyses)
     if level == "hard" and comparison.configured:
-        from archlint.checks.limits.configured_limits import configured_value_finding
-
         yield from map(configured_value_finding, comparison.configured)
     if comparison.unknown[level]:
         raise Unknown(*comparison.unknown[level])
@@ -290,9 +288,6 @@ def _limit_findings(component: Component, analyses: Analyses, level: Level) -> I
 
 def _breach_finding(breach: Breach, comparison: Comparison, analyses: Analyses) -> Finding:
     """Return the finding for one breach. `comparison` has the component's usage of all its limits."""
-    from archlint.checks.limits.field_targets import with_field_target
-    from archlint.checks.limits.limit_findings import finding_of, with_nodes_for_copies
-
     finding = finding_of(with_field_target(breach, analyses), analyses.today)
     limit = breach.bound.limit
     if limit.measure == "replication_factor" and limit.direction == "min":
@@ -312,8 +307,6 @@ def _breach_finding(breach: Breach, comparison: Comparison, analyses: Analyses) 
 
 def _trade_off_multiple(breach: Breach) -> float:
     """Return the multiple of the limit below which the breach is only a trade-off, or 0 if it never is."""
-    from archlint.analysis.limits.growth import Growth, growth_of
-
     limit = breach.bound.limit
     if breach.level != "beyond" or limit.direction != "max" or limit.measure not in _TRADE_OFF_MULTIPLES:
         return 0.0

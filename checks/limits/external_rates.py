@@ -10,6 +10,8 @@ from archlint.analysis.timing.retry_policy import gets_rare, retried_on
 from archlint.analysis.values import Known, unless_undecided
 from archlint.checks.fixes.purposes import WITHIN_LIMIT
 from archlint.checks.limits.sentences import rate_with_noun
+from archlint.common.records import replace
+from archlint.common.time_units import MINUTE
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -28,9 +30,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
 from archlint.system.elements import Dependency, Job
-from archlint.common.time_units import MINUTE
 
 NEAR = 0.8
 """The share of the rate limit above which an unusually high peak gets rejected."""

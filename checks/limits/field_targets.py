@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.comparison import Breach
 from archlint.plugin import Topic, given
+lazy from archlint.checks.fixes.partition_counts import enough_partitions
 
 
 def with_field_target(breach: Breach, analyses: Analyses) -> Breach:
@@ -21,8 +22,6 @@ def with_field_target(breach: Breach, analyses: Analyses) -> Breach:
     if not given(measured.relation).inverse:
         return breach._replace(field_target=min((value for value in values if value > 0), default=None))
     if isinstance(measured.at, Topic) and measured.field == "partitions":
-        from archlint.checks.fixes.partition_counts import enough_partitions
-
         return breach._replace(field_target=enough_partitions(measured.at, max(values), analyses))
     return breach._replace(field_target=max(values))
 

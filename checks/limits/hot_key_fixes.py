@@ -17,9 +17,10 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import behaves, keeps_objects, limits_in_plan
 from archlint.checks.fixes.settings import quote_settings
 from archlint.checks.fixes.split_keys import finer_key_than, quoted_name, replace_key
+from archlint.common.records import dataclass
 from archlint.fix import in_lower_case
 from archlint.plugin import Cache, Component, Remedy, Topic, edit, either, given, implied_edit, quoted_edit, stated
-from archlint.common.records import dataclass
+lazy from archlint.analysis.formulas.skew import keys_for_even_partitions
 
 _SHARE_OF_A_BAD_KEY = 0.5
 """A key with a value that gets more of the writes than this is the wrong key, and a suffix only postpones its limit."""
@@ -176,8 +177,6 @@ def _split_statement(hotspot: Hotspot) -> tuple[int, Remedy]:
     parts = relief.parts * current_parts
     distinct_values = key.values
     if distinct_values and relief.count:
-        from archlint.analysis.formulas.skew import keys_for_even_partitions
-
         # A key with few values needs more parts to fill all partitions evenly.
         parts = max(parts, math.ceil(keys_for_even_partitions(relief.count) / distinct_values))
     if key.is_of_index:

@@ -20,6 +20,7 @@ from archlint.plugin import (
     either,
     show,
 )
+lazy from archlint.analysis.costs.estimated_capacity import UNITS, estimated_use
 
 _FIELDS = {"reads": "capacity.reads", "writes": "capacity.writes", "messages": "capacity.rate"}
 
@@ -70,8 +71,6 @@ def load_beyond_its_machines(component: Component, analyses: Analyses) -> Iterat
         datastores:
           events: {technology: cassandra, nodes: 24, settings: {instance_type: m7g.4xlarge}, load: {writes: 200k/s}}
     """
-    from archlint.analysis.costs.estimated_capacity import UNITS, estimated_use
-
     estimate = estimated_use(component, analyses)
     if estimate is None or not exceeds(estimate.busy, 1.0):
         return

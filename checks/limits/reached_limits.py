@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds, quotient
 from archlint.analysis.technology import LIMIT_KEYS, may_have_limits
-from archlint.fix import in_lower_case
 from archlint.common.phrases import upper_first
+from archlint.common.records import dataclass
+from archlint.fix import in_lower_case
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -31,12 +31,30 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:  # at run time, these are only imported if a manifest names a technology
-    from archlint.analysis.limits.comparison import Breach
-    from archlint.analysis.limits.forecasts import Forecast
-    from archlint.analysis.limits.growth import Growth
+lazy from archlint.analysis.limits.comparison import Breach
+lazy from archlint.analysis.limits.forecasts import Forecast, forecast_for
+lazy from archlint.analysis.limits.growth import FIXED, GROWING, SOON, Growth, growth_of
+lazy from archlint.checks.findings.forecast_evidence import forecast_evidence
+lazy from archlint.checks.limits.ceilings import growing_ceilings
+lazy from archlint.checks.limits.field_targets import with_field_target
+lazy from archlint.checks.limits.limit_findings import (
+    advise_less_use,
+    bare_value,
+    can_be_raised,
+    clear_by_raising,
+    describe_consequence,
+    evidence_of,
+    field_of,
+    figure_of,
+    how_to_raise,
+    limited_quantity,
+    source_of,
+    technology_name,
+    use,
+)
+lazy from archlint.checks.limits.partitions.growth import growing_partition_finding
+lazy from archlint.checks.limits.unit_limit_fixes import repair_of_unit
+lazy from archlint.common.time_units import MONTH
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,8 +126,6 @@ def reached_within_the_horizon(component: Component, analyses: Analyses, options
         datastores:
           config: {technology: etcd@3.5, nodes: 3, size: 1GiB, growth: 50MiB/month}
     """
-    from archlint.analysis.limits.growth import GROWING, growth_of
-
     comparison = analyses.measures.compare(component)
     growing_usages = (
         [breach for breach in comparison.compared if breach.bound.limit.measure in GROWING] if comparison else []
@@ -119,12 +135,8 @@ def reached_within_the_horizon(component: Component, analyses: Analyses, options
     # Declared ceilings and the busiest partition have their own forecasts. None means not reached in time.
     ceiling_results: list[Finding | Unknown | None] = []
     if stated(component.spec, "ceilings"):
-        from archlint.checks.limits.ceilings import growing_ceilings
-
         ceiling_results += growing_ceilings(component, analyses, options.months)
     if _has_growing_parts(component):
-        from archlint.checks.limits.partitions.growth import growing_partition_finding
-
         ceiling_results.append(growing_partition_finding(component, analyses, options.months))
     if not (growing_usages or missing or ceiling_results):
         raise NotApplicable
@@ -160,8 +172,6 @@ def _first_reached_findings(
     breaches: list[Breach], growth: Growth, analyses: Analyses, horizon: float
 ) -> Iterator[Finding]:
     """Yield a finding about the limit that growth reaches first, if that is within `horizon` months."""
-    from archlint.analysis.limits.forecasts import forecast_for
-
     growing = [breach for breach in breaches if breach.bound.limit.direction == "max" and breach.exposure > 0]
     if not growing:
         return
@@ -172,19 +182,6 @@ def _first_reached_findings(
 
 
 def _growth_finding(breach: Breach, growth: Growth, analyses: Analyses, forecast: Forecast, horizon: float) -> Finding:
-    from archlint.analysis.limits.growth import SOON
-    from archlint.checks.findings.forecast_evidence import forecast_evidence
-    from archlint.checks.limits.limit_findings import (
-        bare_value,
-        describe_consequence,
-        evidence_of,
-        field_of,
-        figure_of,
-        limited_quantity,
-        source_of,
-        use,
-    )
-
     name = breach.subject.component.label
     limit = bare_value(breach, breach.bound.amount)
     ahead = forecast.months_passed + horizon
@@ -222,10 +219,6 @@ def _growth_finding(breach: Breach, growth: Growth, analyses: Analyses, forecast
 
 def _growth_remedy(breach: Breach, growth_factor: float, deadline: str, analyses: Analyses) -> Remedy:
     """Return the advice for the usage that growth will reach at the horizon."""
-    from archlint.checks.limits.field_targets import with_field_target
-    from archlint.checks.limits.limit_findings import advise_less_use, can_be_raised, how_to_raise
-    from archlint.checks.limits.unit_limit_fixes import repair_of_unit
-
     grown = breach._replace(measured=breach.measured.scaled(growth_factor))
     relation = breach.measured.relation
     if repair := repair_of_unit(grown):
@@ -241,8 +234,6 @@ def _growth_remedy(breach: Breach, growth_factor: float, deadline: str, analyses
 
 def _describe_limit_kind(breach: Breach) -> str:
     """Return whose limit it is, such as "the hard limit for Kafka" or the field that sets it."""
-    from archlint.checks.limits.limit_findings import technology_name
-
     kinds = {
         "hard": "hard limit",
         "default": "default limit",
@@ -257,9 +248,6 @@ def _describe_limit_kind(breach: Breach) -> str:
 
 def _growth_clears(breach: Breach, growth: Growth, months_ahead: float) -> Iterator[Clear]:
     """Yield a growth that reaches the limit only after the horizon, and a limit that is high enough until then."""
-    from archlint.checks.limits.limit_findings import clear_by_raising
-    from archlint.common.time_units import MONTH
-
     component = breach.subject.component
     factor = 1 / breach.exposure
     if growth.compound:
@@ -370,8 +358,6 @@ def limit_older_than_two_years(component: Component, analyses: Analyses, options
 
 
 def _describe_old_limit(breach: Breach) -> str:
-    from archlint.checks.limits.limit_findings import figure_of
-
     limit = breach.bound.limit
     return f"{limit.id.replace('_', ' ')} ({figure_of(breach, breach.bound.amount)}, documented in {limit.source.year})"
 
@@ -396,8 +382,6 @@ def _is_relevant_limit(breach: Breach, share: float) -> bool:
 
     A limit that the manifest sets doesn't count.
     """
-    from archlint.analysis.limits.growth import FIXED
-
     limit = breach.bound.limit
     is_set_by_manifest = bool(breach.bound.said)
     if is_set_by_manifest:

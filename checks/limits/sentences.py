@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING
 
 from archlint.common.phrases import upper_first
-from archlint.plugin import Call, show
 from archlint.common.records import dataclass
+from archlint.plugin import Call, show
 from archlint.system.naming import name_element
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.figures import Figure
+lazy from archlint.analysis.limits.figures import Figure
 
 SENTENCES: Mapping[str, str] = {
     # Of any component

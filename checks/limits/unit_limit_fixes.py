@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import NEAR
 from archlint.analysis.limits.comparison import Breach
@@ -11,9 +10,8 @@ from archlint.analysis.limits.measures.topics import as_topic, count_groups, pol
 from archlint.checks.fixes.settings import set_settings
 from archlint.checks.fixes.split_keys import copies_of_entry, split_of_entry
 from archlint.plugin import Remedy, Topic, either, given
-
-if TYPE_CHECKING:
-    from archlint.checks.limits.hot_key_fixes import Hotspot
+lazy from archlint.checks.limits.hot_key_fixes import Hotspot, repair_hot_key
+lazy from archlint.checks.limits.partition_size_fixes import repair_large_key
 
 _ONE_READER = "Read the stream from a single service that forwards messages to the others"
 
@@ -27,12 +25,8 @@ def repair_of_unit(breach: Breach) -> Remedy | None:
     if not math.isfinite(reduction_factor):
         return None
     if measured.data is not None:
-        from archlint.checks.limits.partition_size_fixes import repair_large_key
-
         return repair_large_key(component, breach.subject.load, measured.data, reduction_factor)
     if measured.busiest is not None:
-        from archlint.checks.limits.hot_key_fixes import repair_hot_key
-
         return repair_hot_key(hotspot_of(breach))
     if measured.field == "hottest_key":
         return copies_of_entry(component, reduction_factor)
@@ -46,8 +40,6 @@ def repair_of_unit(breach: Breach) -> Remedy | None:
 
 def hotspot_of(breach: Breach) -> Hotspot:
     """Return the row, key or shard that exceeds the limit, with the largest share of the load that it can handle."""
-    from archlint.checks.limits.hot_key_fixes import Hotspot
-
     component = breach.subject.component
     busiest = given(breach.measured.busiest)
     measure = breach.bound.limit.measure or ""

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.common.phrases import counted
-from archlint.plugin import INFO, Evaluation, Evidence, Finding, Iterator, Options, check, show
 from archlint.common.records import dataclass
+from archlint.plugin import INFO, Evaluation, Evidence, Finding, Iterator, Options, check, show
 
 
 @dataclass(frozen=True, slots=True)

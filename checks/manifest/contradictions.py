@@ -17,8 +17,9 @@ from archlint.analysis.requests.kinds import in_sequence
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import does, is_home_made, known_technology
 from archlint.analysis.zero_values import impossible_zeros
-from archlint.fix import joined, named_edit
 from archlint.common.phrases import listed_names
+from archlint.common.records import dataclass, replace
+from archlint.fix import joined, named_edit
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -46,9 +47,10 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import key_route
 from archlint.system.naming import name_element
+lazy from archlint.analysis.availability.lost_writes import rpo_of
+lazy from archlint.analysis.replication.unmet import unmet_declarations
 
 TOLERANCE = 1.1
 """Two measured values may differ by this factor before one of them must be wrong."""
@@ -343,8 +345,6 @@ def _copy_contradictions(topic: Topic) -> Iterator[Contradiction]:
 
 def _technology_contradictions(component: Component) -> Iterator[Contradiction]:
     """Yield a contradiction for each handwritten declaration that the component's technology can't meet."""
-    from archlint.analysis.replication.unmet import unmet_declarations  # drafts don't need it
-
     for unmet in unmet_declarations(component):
         path = next(iter(unmet.true_values))
         technology = known_technology(component)
@@ -586,8 +586,6 @@ def _must_not_lose_messages(topic: Topic) -> bool:
     """Return whether the broker has an RPO of zero, and the topic doesn't declare a weaker `delivery`."""
     if topic.broker.spec.rpo is None or topic.spec.delivery is not None:
         return False
-    from archlint.analysis.availability.lost_writes import rpo_of
-
     return rpo_of(topic.broker, "instance") == 0
 
 

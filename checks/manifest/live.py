@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import holder_of
 from archlint.common.phrases import first_few, listed_names
 from archlint.plugin import WARNING, Finding, Iterator, NotApplicable, Related, System, Trait, check
-
-if TYPE_CHECKING:
-    from archlint.system.elements import Layers
+lazy from archlint.system.elements import Layers
 
 _MAX_NAMED_FILES = 2
 

@@ -13,6 +13,7 @@ from archlint.analysis.no_effect.model import NoEffect
 from archlint.plugin import INFO, WARNING, Component, Finding, Iterator, NotApplicable, System, Trait, check, need
 from archlint.system.elements import key_route
 from archlint.system.workspace import unknown_technology_words
+lazy from archlint.analysis.settings.misspellings import misspelt_keys
 
 
 def no_effect_finding(fact: NoEffect, summary: str = "") -> Finding:
@@ -159,8 +160,6 @@ def misspelt_setting(component: Component, analyses: Analyses) -> Iterator[Findi
         datastores:
           ledger: {technology: postgresql, settings: {max_connections: 500}}
     """
-    from archlint.analysis.settings.misspellings import misspelt_keys
-
     for written, known_key in misspelt_keys(component):
         because = f"no check reads a setting with that name. Did you mean `{known_key}`?"
         field = key_route("settings", written)

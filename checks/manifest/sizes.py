@@ -7,6 +7,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import memory_limit
 from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.technology import behaves, keeps_objects
+from archlint.common.records import NamedTuple
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -26,8 +27,9 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import NamedTuple
 from archlint.system.naming import name_element
+lazy from archlint.analysis.limits.disks import disk_of, is_enlarged
+lazy from archlint.analysis.primitives.cache_entries import memory_of, working_set_of
 
 CACHED_PART = 0.01
 """A cache may hold a small part of what is in use. Below this share, one of the two sizes is probably wrong."""
@@ -155,8 +157,6 @@ def _data_of(store: Datastore | Cache | Broker) -> NeededSpace | None:
 
 def _rooms_for_data(store: Datastore | Cache | Broker) -> Iterator[AvailableSpace]:
     """Yield the most disk space and memory available to one copy of the store's data."""
-    from archlint.analysis.limits.disks import disk_of, is_enlarged
-
     nodes = replication_of(store).most_nodes_per_copy
     assumes = "" if nodes else "one node holds all data, because neither `nodes` nor `shards` is set"
     where = f" across {show(nodes, 'nodes')}" if nodes and nodes > 1 else ""
@@ -174,8 +174,6 @@ def _rooms_for_data(store: Datastore | Cache | Broker) -> Iterator[AvailableSpac
 
 def _entries_and_memory(cache: Cache, analyses: Analyses) -> Iterator[tuple[NeededSpace, AvailableSpace]]:
     """Yield a cache's working set and its memory, if the memory holds only a tiny part of the working set."""
-    from archlint.analysis.primitives.cache_entries import memory_of, working_set_of
-
     used = working_set_of(cache)
     memory = memory_of(cache, analyses.measures)
     # With a distribution, LAW081 computes the hit ratio. PRM115 reports a cache with the only copy.

@@ -6,8 +6,8 @@ from collections.abc import Iterable
 
 from archlint.analysis.analyses import Analyses
 from archlint.common.phrases import listed
-from archlint.plugin import WARNING, Finding, Ignore, Iterator, Options, Trait, Waiver, check, either
 from archlint.common.records import dataclass
+from archlint.plugin import WARNING, Finding, Ignore, Iterator, Options, Trait, Waiver, check, either
 
 
 @check("MAN011", "unused-waiver", severity=WARNING, harm=0, when=1, traits=(Trait.UNUSED_ACCEPTANCE,))

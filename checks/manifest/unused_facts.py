@@ -7,6 +7,9 @@ from archlint.analysis.no_effect.model import NoEffect
 from archlint.analysis.no_effect.rows import all_rows, facts_with_a_row
 from archlint.checks.manifest.no_effect import no_effect_finding
 from archlint.plugin import WARNING, Finding, Iterator, System, check
+lazy from archlint.analysis.no_effect.limit_keys import unused_limits
+lazy from archlint.analysis.no_effect.misplaced_settings import misplaced_settings
+lazy from archlint.analysis.no_effect.overridden_settings import overridden_settings
 
 _MENTIONS = tuple(sorted({"limits", "settings", *(word for row in all_rows() for word in row.mentions)}))
 
@@ -59,12 +62,7 @@ def _facts_of_technologies(system: System) -> Iterator[NoEffect]:
     """Yield the `limits` and `settings` without effect. Their modules are imported only if these are set."""
     for component in system.components.values():
         if getattr(component.as_written, "limits", None):
-            from archlint.analysis.no_effect.limit_keys import unused_limits
-
             yield from unused_limits(component)
         if getattr(component.as_written, "settings", None):
-            from archlint.analysis.no_effect.misplaced_settings import misplaced_settings
-            from archlint.analysis.no_effect.overridden_settings import overridden_settings
-
             yield from misplaced_settings(component)
             yield from overridden_settings(component)

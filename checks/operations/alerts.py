@@ -15,6 +15,7 @@ from archlint.analysis.operations.signals import shows
 from archlint.analysis.replication.failover import has_two_failovers
 from archlint.analysis.usage.resources import throughput_used
 from archlint.common.phrases import counted
+from archlint.common.records import dataclass
 from archlint.plugin import (
     INFO,
     NONE,
@@ -37,7 +38,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass
+lazy from archlint.analysis.operations.alarms import flawed_alarms
 
 MAX_RELATED = 3
 
@@ -301,8 +302,6 @@ def alarm_never_comes(system: System, analyses: Analyses) -> Iterator[Finding]:
     """
     if not stated(system.manifest.operations, "alarms"):
         raise NotApplicable
-    from archlint.analysis.operations.alarms import flawed_alarms
-
     for alarm, flaw in flawed_alarms(system):
         if flaw.field == "action":
             failure = "notifies nobody"

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.changes import (
@@ -23,6 +22,7 @@ from archlint.analysis.operations.rollout_targets import around_entry, behind_en
 from archlint.analysis.orchestration import is_scheduled
 from archlint.checks.fixes.alternatives import quoted_on_each
 from archlint.checks.operations.rollout_advice import release_in_steps
+from archlint.common.time_units import YEAR
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -48,10 +48,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import key_route
-from archlint.common.time_units import YEAR
-
-if TYPE_CHECKING:
-    from archlint.system.sections import ChangeSpec
+lazy from archlint.system.sections import ChangeSpec
 
 CODE_CHANGE_NAMES = (
     r"(^|[-_.])(code|software|binary|(release|application|app|deploy|deployment|rollout|service)s?)$|^code[-_.]"

@@ -21,6 +21,7 @@ from archlint.analysis.primitives.message_loss import is_disposable
 from archlint.analysis.settings.meanings import unit_factor
 from archlint.checks.findings.assumed_harm import assume_outage_matters
 from archlint.checks.fixes.outboxes import advise_outbox
+from archlint.common.records import replace
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -46,7 +47,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
 
 MARGIN = 1.25
 """How many times the expected outage an advised buffer lasts."""

@@ -6,6 +6,7 @@ import datetime
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
+from archlint.common.time_units import DAY
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -22,7 +23,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.time_units import DAY
 
 RENEWAL_DAYS = 30.0
 """Days before the expiry at which programs renew a certificate, and people still have time to renew it."""

@@ -40,6 +40,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+lazy from archlint.checks.operations.probe_fields import field_of_probe
 
 
 @check(
@@ -302,8 +303,6 @@ def rollout_without_health_check(service: Service, analyses: Analyses) -> Iterat
 
     statement = in_manifest(service, "health_check: {kind: readiness, deep: false}")
     if probes:
-        from archlint.checks.operations.probe_fields import field_of_probe
-
         statement = in_manifest(service, "port_only: false", field_of_probe(service, probes[0]))
     yield Finding(
         at=service,

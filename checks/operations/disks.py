@@ -12,6 +12,8 @@ from archlint.analysis.settings.meanings import bytes_in, setting_for
 from archlint.analysis.technology import runs
 from archlint.checks.findings.forecast_evidence import forecast_evidence
 from archlint.checks.findings.harms import OUTAGE
+from archlint.common.records import dataclass
+from archlint.common.time_units import DAY, MONTH
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -36,8 +38,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass
-from archlint.common.time_units import DAY, MONTH
+lazy from archlint.analysis.operations.alarms import meant_for
 
 COUNTED_DAYS = 90
 """Up to this many days ahead, a message counts the days. Beyond that, it names the month."""
@@ -327,8 +328,6 @@ def disk_alert(store: Datastore | Broker, analyses: Analyses, options: Notice) -
 
 
 def _no_alert_finding(store: Datastore | Broker) -> Finding:
-    from archlint.analysis.operations.alarms import meant_for
-
     growth_limit = setting_for("disk-grows-to", store)
     broken_alarm = meant_for(store)
     # An autoscaling limit of 0 switches storage autoscaling off.

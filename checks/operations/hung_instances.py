@@ -9,6 +9,7 @@ from archlint.analysis.load.instances import fewest
 from archlint.analysis.operations.probes import balancers_of
 from archlint.analysis.replication.rotation import has_no_probe, stays_in_rotation
 from archlint.plugin import INFO, WARNING, Evidence, Finding, Service, Trait, check, need, quoted_edit, show
+lazy from archlint.analysis.cascades.loss import hanging_share
 
 
 @check(
@@ -65,8 +66,6 @@ def hung_instance_stays_in_rotation(service: Service, analyses: Analyses) -> Ite
     count = need(service, fewest(service))
     if not stays_in_rotation(service, count):
         return
-    from archlint.analysis.cascades.loss import hanging_share
-
     share = hanging_share(service, hung=1, count=count)
     yield Finding(
         at=service,

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from itertools import combinations
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.changes import classes_of, is_of_database
@@ -45,9 +44,9 @@ from archlint.plugin import (
     show,
     stated,
 )
-
-if TYPE_CHECKING:
-    from archlint.system.sections import ChangeSpec
+lazy from archlint.analysis.operations.allowances import allowance_of
+lazy from archlint.analysis.operations.rollout_targets import takes
+lazy from archlint.system.sections import ChangeSpec
 
 HUGE_RECORDS = 1e9
 """Records: 12 days at 1,000 records a second."""
@@ -130,8 +129,6 @@ def schema_change_at_scale(store: Datastore, analyses: Analyses) -> Iterator[Fin
 
 def _offline_change_findings(store: Datastore, element: Element, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if the datastore is too large for the offline schema changes that `element` declares."""
-    from archlint.analysis.operations.allowances import allowance_of
-
     slo = analyses.objectives.availability(store)
     budget = None if slo is None else allowance_of(slo.flow)
     restore_seconds = restore_time(store)
@@ -189,8 +186,6 @@ def _migrates(spec: ChangeSpec, store: Datastore) -> bool:
     # Objects and files have no schema.
     if keeps_objects(store) or behaves(store, "is-a-file-system"):
         return False
-    from archlint.analysis.operations.rollout_targets import takes
-
     names_stores = any(name in store.system.datastores for name in spec.consumers or ())
     callers = [] if names_stores else [call.caller for call in store.incoming_calls]
     return any(takes(spec, store.system, component) for component in (store, *callers))

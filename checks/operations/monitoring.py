@@ -30,6 +30,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import Dependency
+lazy from archlint.analysis.operations.tools import lost_with, needed_by_users
 
 RUNS_ON = "operations.monitoring.runs_on"
 
@@ -154,8 +155,6 @@ def _shared_domain(
     system: System, monitoring: Any, hosts: list[Component], analyses: Analyses
 ) -> tuple[str, Component] | None:
     """Return (domain label, component) if one failure domain holds monitoring and a component that users need."""
-    from archlint.analysis.operations.tools import lost_with, needed_by_users
-
     if monitoring.out_of_band or not (monitoring.domains or monitoring.runs_on):
         return None
     for domain, component in lost_with(needed_by_users(system), analyses.single_failures).items():

@@ -16,6 +16,7 @@ from archlint.checks.findings.assumed_harm import assume_messages_matter
 from archlint.checks.fixes import dead_letter_queues
 from archlint.checks.fixes.alternatives import listed_changes
 from archlint.common.phrases import counted
+from archlint.common.time_units import DAY
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -44,7 +45,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.time_units import DAY
+lazy from archlint.analysis.operations.alarms import meant_for
 
 WEEKEND = 2 * DAY
 """Seconds. Dead letters that are kept for less can be gone before anybody looks."""
@@ -237,8 +238,6 @@ def _single_delivery_finding(subject: Consume | Topic, topic: Topic, field: str)
 
 
 def _unwatched_dead_letters_finding(topic: Topic, dead_letters: Topic) -> Finding:
-    from archlint.analysis.operations.alarms import meant_for
-
     retention = dead_letters.spec.retention
     name = dead_letters.name.rpartition("/")[2]
     broken_alarm = meant_for(dead_letters.broker)

@@ -25,8 +25,9 @@ from archlint.analysis.operations.probes import (
 from archlint.analysis.orchestration import is_scheduled
 from archlint.checks.fixes.settings import in_manifest
 from archlint.checks.operations.probe_fields import field_of_probe, name_probe
-from archlint.fix import quoted_item
 from archlint.common.phrases import counted
+from archlint.common.time_units import DAY, MONTH
+from archlint.fix import quoted_item
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -49,7 +50,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.time_units import DAY, MONTH
 
 MONTHLY_RESTARTS = 1.0
 """The number of restarts of healthy instances in a month from which on a finding appears."""

@@ -19,6 +19,7 @@ from archlint.analysis.replication.failover import fails_over_within_region
 from archlint.analysis.replication.recovery import time_without_failover
 from archlint.analysis.replication.redundancy import redundancy
 from archlint.checks.fixes.redundancy import advise_failover
+from archlint.common.records import NamedTuple
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -47,7 +48,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import NamedTuple
 
 _SHARED_STEPS = ("operations.", "snapshots.")
 STEP_NAMES = {

@@ -40,6 +40,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import works
+lazy from archlint.analysis.operations.recovery_times import has_copy_far_away
 
 RESTORE_SHARE = 0.8
 """The share of the RTO that a restore should take. The rest is for noticing the damage and deciding."""
@@ -197,8 +198,6 @@ def backup_in_the_same_failure_domain(store: Datastore | Cache | Broker, analyse
         store_domains.append(Domain("region", ""))
 
     shared = [place for place in store_domains if _holds_backup(place, location, domains)]
-    from archlint.analysis.operations.recovery_times import has_copy_far_away
-
     # With a replica in another region, the data survives the loss of a site.
     if has_copy_far_away(store, analyses.geography):
         shared = [place for place in shared if place.kind in ("account", "provider")]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.changes import classes_of, is_of_database, reaches_all_at_once, time_to_restore
@@ -14,6 +14,7 @@ from archlint.analysis.requests.graph import shared_graph
 from archlint.checks.fixes.purposes import NOT_ALL_AT_ONCE
 from archlint.checks.operations.rollout_advice import release_in_steps
 from archlint.common.phrases import listed_names
+from archlint.common.records import dataclass, replace
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -37,11 +38,8 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
-from archlint.common.records import dataclass, replace
 from archlint.system.naming import name_flows
-
-if TYPE_CHECKING:
-    from archlint.system.sections import ChangeSpec
+lazy from archlint.system.sections import ChangeSpec
 
 SURVIVING_REACTIONS = frozenset({"last-known-good", "reject"})
 """The values of `on_bad_input` with which an instance continues to serve after a change that it cannot use."""

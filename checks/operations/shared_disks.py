@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.shared_disks import Neighbour, alert_of, crowded_by, neighbours_of
 from archlint.checks.findings.assumed_harm import assume_data_matters
+from archlint.common.records import replace
 from archlint.plugin import (
     WARNING,
     Broker,
@@ -21,7 +22,6 @@ from archlint.plugin import (
     check,
     stated,
 )
-from archlint.common.records import replace
 
 
 def _shares_its_disk(component: Component) -> bool:

@@ -33,6 +33,7 @@ from archlint.plugin import (
 )
 from archlint.system.elements import patterns_of
 from archlint.system.naming import name_targets
+lazy from archlint.analysis.replication.consistency_levels import level_of, stated_levels
 
 
 @check("PAT080", "leader-without-fencing", severity=ERROR, core=True, states=("failover",), harm=5, when=2)
@@ -327,8 +328,6 @@ def read_repair_without_versions(store: Datastore, analyses: Analyses) -> Iterat
 
 def _copies_read(store: Datastore, analyses: Analyses) -> int:
     """Return the number of replicas that a read of the store asks, or 1 if no level or quorum is known."""
-    from archlint.analysis.replication.consistency_levels import level_of, stated_levels
-
     has_levels = behaves(store, "has-consistency-levels")
     copies = replication_of(store).most_copies or 1
     level = level_of(store, "read", stated_levels(store, analyses) if has_levels else {}, copies)

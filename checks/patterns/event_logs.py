@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.partitioned_logs import is_compacted
@@ -37,10 +37,8 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import key_route, patterns_of
-from archlint.system.sections import Projection, Snapshot
-
-if TYPE_CHECKING:
-    from archlint.system.sections import SnapshotSpec
+from archlint.system.sections import Projection, Snapshot, SnapshotSpec
+lazy from archlint.analysis.primitives.messages import forgets_consumed_messages
 
 
 @check(
@@ -433,8 +431,6 @@ def projection_not_rebuildable(system: System, analyses: Analyses) -> Iterator[F
 
 def _recovery_remedy(source: Topic | None) -> Remedy:
     """Return the ways to recover a read model. A source that forgets its messages allows no rebuild."""
-    from archlint.analysis.primitives.messages import forgets_consumed_messages
-
     backup = "Back up the data that can't be rebuilt (`backup`)"
     if source is None or not forgets_consumed_messages(source):
         return either(

@@ -27,8 +27,8 @@ from archlint.checks.primitives.retries import (
     may_retry_forever,
     severity_of_unlimited,
 )
-from archlint.fix import joined
 from archlint.common.phrases import listed
+from archlint.fix import joined
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -22,6 +22,7 @@ from archlint.analysis.primitives.cold_caches import (
 )
 from archlint.analysis.primitives.joint_writes import keeps_objects
 from archlint.checks.primitives.cold_pools import full_pools
+from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -48,7 +49,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
+lazy from archlint.checks.primitives.cold_cache_fixes import cold_cache_remedy
 
 WRITES_GO_THROUGH = frozenset({"write-through", "write-back"})
 
@@ -265,8 +266,6 @@ def _entry_loss_findings(
     losses = [loss for loss in entry_losses(cache) if not (is_throttled and loss.event == FLUSH)]
     overloading = [loss for loss in losses if exceeds(warm_reads + hits * loss.share, capacity)]
     if overloading:
-        from archlint.checks.primitives.cold_cache_fixes import cold_cache_remedy
-
         worst = max(overloading, key=lambda loss: (loss.certain, loss.event != FLUSH, loss.share))
         finding = _overload_finding(cache, field, capacity, worst, reads, analyses, is_throttled=is_throttled)
         yield replace(finding, remedy=cold_cache_remedy(cache, store, field, capacity, warm_reads + hits, analyses))
@@ -279,8 +278,6 @@ def _findings_without_hit_ratio(
 ) -> Iterator[Finding]:
     """Yield a finding if the reads of the cache exceed the store's capacity. An empty cache passes all reads on."""
     if reads > capacity:
-        from archlint.checks.primitives.cold_cache_fixes import cold_cache_remedy
-
         yield Finding(
             at=store,
             field=field,

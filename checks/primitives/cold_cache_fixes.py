@@ -16,8 +16,8 @@ from archlint.analysis.timing.usual_times import usual_time
 from archlint.checks.fixes.alternatives import advise_higher_limit, as_manual_step, quoted_on_each, with_edits_of
 from archlint.checks.fixes.bulkhead_sizes import places_for_bursts
 from archlint.checks.fixes.replica_counts import edit_instances
-from archlint.fix import joined, manual_step, quoted_item
 from archlint.common.phrases import listed, listed_names
+from archlint.fix import joined, manual_step, quoted_item
 from archlint.plugin import Cache, Call, Component, External, Known, Remedy, Service, edit, either, show, stated
 from archlint.system.naming import name_element
 

@@ -15,6 +15,7 @@ from archlint.analysis.technology import behaves, is_relational, runs
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.findings.default_round_trips import with_default_round_trips
 from archlint.checks.fixes.alternatives import quoted_on_each, with_alternative
+from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -43,7 +44,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
 
 MIN_ROUND_TRIPS = 10
 """Round trips that an election timeout lasts at least, as etcd's makers advise."""

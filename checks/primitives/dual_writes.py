@@ -35,8 +35,8 @@ from archlint.checks.fixes.alternatives import ID_FROM_SENDER
 from archlint.checks.fixes.outboxes import change_log_of, place_of_outbox
 from archlint.checks.fixes.wal_limits import limit_new_slot
 from archlint.checks.primitives.leases import advise_lease_for_late_commit
-from archlint.fix import manual_step
 from archlint.common.phrases import listed_names
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -65,6 +65,7 @@ from archlint.plugin import (
 )
 from archlint.system.elements import patterns_of
 from archlint.system.naming import name_targets
+lazy from archlint.analysis.primitives.side_work import starts_only_side_work
 
 
 def _may_be_half_done(edge: Call | Publish) -> bool:
@@ -440,8 +441,6 @@ def _grade_lost_message(publish: Publish, analyses: Analyses, *, is_certain: boo
     if _needs_guarantee(publish):
         severity = ERROR if is_certain and not _only_refreshes(publish.topic) else WARNING
         return severity, ()
-    from archlint.analysis.primitives.side_work import starts_only_side_work
-
     if starts_only_side_work(publish, analyses.objectives):
         assumption = (
             "a missed notification, file or update is mostly harmless. If not, set `tier: critical` on the consumer"

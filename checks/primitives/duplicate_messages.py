@@ -59,8 +59,9 @@ from archlint.checks.fixes.alternatives import (
     with_alternative,
 )
 from archlint.checks.primitives.intervals import show_every
-from archlint.fix import joined
 from archlint.common.phrases import listed, listed_names
+from archlint.common.records import replace
+from archlint.fix import joined
 from archlint.plugin import (
     NONE,
     Call,
@@ -80,8 +81,8 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
 from archlint.system.naming import name_element, name_targets
+lazy from archlint.checks.fixes.schedulers import advise_leader_lock, cause_of_scheduled_write, serves_requests
 
 _RESUME = (
     "record each write before sending it, skip recorded writes on a rerun, "
@@ -608,8 +609,6 @@ def _run_once(runner: Component) -> Remedy:
     """Return the instruction, without a full stop, that leaves one instance to run the job or timer."""
     if isinstance(runner, Job):
         return "Run the job on only one machine (" + quoted_edit("replicas: 1", runner) + ")"
-    from archlint.checks.fixes.schedulers import advise_leader_lock
-
     return advise_leader_lock(runner)
 
 
@@ -672,8 +671,6 @@ def shared_key_finding(call: Call, key: str, fan_out: Call) -> Finding:
 
 def _deploy_finding(call: Call, timer: Timer, shortfall: Shortfall | None) -> Finding:
     """Return the finding for a write that the old and the new instance make on their timers during a deploy."""
-    from archlint.checks.fixes.schedulers import advise_leader_lock, serves_requests
-
     service = call.caller
     stop_first = "Stop the old instance first (" + quoted_edit("deploy: {strategy: recreate}", service) + ")"
     assumes = "the timer fires while both instances run"
@@ -696,8 +693,6 @@ def _deploy_finding(call: Call, timer: Timer, shortfall: Shortfall | None) -> Fi
 
 def _second_start_finding(call: Call, start: SecondStart, shortfall: Shortfall | None) -> Finding:
     """Return the finding for a write that is repeated when a job or timer runs a second time."""
-    from archlint.checks.fixes.schedulers import cause_of_scheduled_write
-
     runner = start.runner.label
     target = name_targets(call)
     if isinstance(start.runner, Job):

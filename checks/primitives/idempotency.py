@@ -22,6 +22,7 @@ from archlint.analysis.timing.retries import key_of
 from archlint.checks.findings.severity_tables import grade
 from archlint.checks.primitives.duplicate_messages import describe, shared_key_finding
 from archlint.checks.primitives.duplicate_severities import SEVERITIES, states_no_write
+from archlint.common.records import replace
 from archlint.fix import Alternative, Fix, Remedy, joined
 from archlint.plugin import (
     ERROR,
@@ -38,7 +39,7 @@ from archlint.plugin import (
     check,
     present,
 )
-from archlint.common.records import replace
+lazy from archlint.checks.fixes.delivery_limits import limit_deliveries
 
 _RISES = (
     Rise(2, INFO, ERROR),
@@ -319,8 +320,6 @@ def _retry_limits(writes: list[Element], analyses: Analyses) -> list[Remedy]:
     for write, window in windows.items():
         for schedule in retry_schedules(write, analyses):
             if schedule.seconds_of(2) <= window.amount < schedule.seconds:
-                from archlint.checks.fixes.delivery_limits import limit_deliveries
-
                 step = (schedule.most_within(window.amount), limit_deliveries(schedule, window.amount))
                 lowest[schedule.consume] = min(lowest.get(schedule.consume, step), step, key=itemgetter(0))
     return [step for _, step in lowest.values()]

@@ -25,6 +25,7 @@ from archlint.analysis.timing.retries import time_of_deliveries
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.findings.citations import cite_limit
 from archlint.checks.fixes.alternatives import ID_FROM_SENDER
+from archlint.common.time_units import DAY
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
     WARNING,
@@ -46,7 +47,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.naming import name_targets
-from archlint.common.time_units import DAY
+lazy from archlint.checks.fixes.delivery_limits import limit_deliveries
 
 _MARGIN = 0.8
 """The share of a key's lifetime that the advised deliveries may take."""
@@ -270,8 +271,6 @@ def _steps_to_end_deliveries(edge: Call | Consume, seconds: float, analyses: Ana
             continue
         handled.append(consume)
         if schedule.seconds > seconds:
-            from archlint.checks.fixes.delivery_limits import limit_deliveries
-
             yield limit_deliveries(schedule, seconds)
         redrive = 0.0 if consume is None else time_until_redrive(consume, analyses.measures)
         if consume is not None and redrive and schedule.seconds + redrive > seconds:

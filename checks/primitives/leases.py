@@ -28,6 +28,7 @@ from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.findings.citations import cite_limit
 from archlint.checks.fixes.settings import CLIENT_SCOPES, set_settings
 from archlint.checks.primitives.intervals import show_every
+from archlint.common.records import NamedTuple, replace
 from archlint.fix import Fix, as_fix
 from archlint.plugin import (
     ERROR,
@@ -58,9 +59,12 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import NamedTuple, replace
 from archlint.system.elements import AbsentOperand, Caller
 from archlint.system.schedules import shortest_gap
+lazy from archlint.analysis.limits.run_limits import run_limit
+lazy from archlint.analysis.primitives.deliveries import lease_of
+lazy from archlint.checks.primitives.lock_leases import is_renewed, lock_findings
+lazy from archlint.checks.primitives.slow_batches import slow_batch_finding
 
 BATCH, MESSAGE, EXECUTION = "batch_processing_time", "message_processing_time", "execution_time"
 LEASE = "lease_time"
@@ -218,8 +222,6 @@ def work_outlives_its_lease(claim: Consume | Job | Lock | Service, analyses: Ana
     elif isinstance(claim, Service):
         yield from _worker_findings(claim)
     else:
-        from archlint.checks.primitives.lock_leases import lock_findings
-
         yield from lock_findings(claim)
 
 
@@ -275,8 +277,6 @@ def _slow_calls_finding(consume: Consume, lease: _Lease, analyses: Analyses) -> 
     seconds = slow.seconds and min(slow.seconds, _longest_run(consume, batch, analyses))
     if not exceeds(seconds, lease.time):
         return None
-    from archlint.checks.primitives.slow_batches import slow_batch_finding
-
     longer_lease: Remedy = ""
     if math.isfinite(seconds):
         advised = _advised_lease(_ProcessingTime(seconds, "", certain=False), _longest_lease(consume, analyses))
@@ -309,8 +309,6 @@ def _longest_run(consume: Consume, batch: Batch, analyses: Analyses) -> float:
     """Return the seconds after which the consumer's own time limit ends a batch, or infinity."""
     consumer = consume.consumer
     if is_function(consumer):  # one invocation handles the whole batch
-        from archlint.analysis.limits.run_limits import run_limit
-
         limit = run_limit(consumer, analyses.measures)
         return request_limit(consumer) if limit is None else limit.seconds
     # A worker's `timeout` limits each message, but that of a server only its requests.
@@ -342,8 +340,6 @@ def _lease_without_renewal(consume: Consume, lease: _Lease, analyses: Analyses) 
     relies_on_default = lease.by_default and lease.key is not None and lease.key == _renewal_key(consume, analyses)
     if not relies_on_default:
         return None
-    from archlint.analysis.primitives.deliveries import lease_of
-
     declared = lease_of(consume)
     if not declared:
         return None
@@ -735,8 +731,6 @@ def _stated_function_timeout(consumer: Component, analyses: Analyses) -> float |
 
     With `timeout: none`, that is the most that its platform allows.
     """
-    from archlint.analysis.limits.run_limits import run_limit
-
     limit = run_limit(consumer, analyses.measures)
     if limit is None:
         return None
@@ -1003,8 +997,6 @@ def _scheduler_forbids_overlap(job: Job) -> bool:
 
 def _locks_that_last(job: Job, seconds: float) -> Iterator[Lock]:
     """Yield the locks of the job that do not expire within this time."""
-    from archlint.checks.primitives.lock_leases import is_renewed
-
     for lock in job.system.locks.values():
         ttl = lock.spec.ttl
         expires = isinstance(ttl, int | float) and ttl < seconds and not is_renewed(lock)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.lost_messages import (
     ORDINARY_OUTAGE,
@@ -15,6 +13,7 @@ from archlint.analysis.lost_messages import (
 from archlint.analysis.primitives.joint_writes import writes_with
 from archlint.checks.fixes.dead_letter_queues import without_a_queue
 from archlint.checks.fixes.outboxes import advise_failing, can_use_outbox
+from archlint.common.records import replace
 from archlint.fix import Fix, as_fix, manual_step
 from archlint.plugin import (
     WARNING,
@@ -38,10 +37,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.analysis.unhandled_messages import Deadline
+lazy from archlint.analysis.unhandled_messages import Deadline
 
 
 @check(

@@ -10,6 +10,7 @@ from archlint.analysis.limits.retention import retention_of
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.primitives.messages import expiry_of, forgets_consumed_messages, keeps_expired
+from archlint.common.time_units import DAY, MONTH
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -32,7 +33,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.time_units import DAY, MONTH
 
 HORIZON = 6.0
 """How many months ahead to check, the same as for the disks of datastores."""

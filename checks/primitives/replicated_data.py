@@ -43,6 +43,10 @@ from archlint.plugin import (
     show,
     stated,
 )
+lazy from archlint.analysis.capabilities.staleness import OldRead, old_reads
+lazy from archlint.analysis.primitives.forwarding import last_read
+lazy from archlint.checks.fixes.primaries import from_primary, to_primary
+lazy from archlint.checks.fixes.spare_replicas import advise_spare_replica_first
 
 
 def _is_final_write(call: Call) -> bool:
@@ -137,8 +141,6 @@ def writes_to_replicas(call: Call, analyses: Analyses) -> Iterator[Finding]:
 def _replica_write_finding(call: Call, target: Component, primary: str) -> Finding:
     direct_targets = reached_by(call)
     if target in direct_targets:
-        from archlint.checks.fixes.primaries import to_primary
-
         field = "to" if direct_targets == [target] else "any_of"
         remedy = "Send this write to the primary (" + to_primary(call, target) + ")."
     else:
@@ -209,17 +211,12 @@ def lag_above_staleness(call: Call, analyses: Analyses) -> Iterator[Finding]:
         services: {web: {calls: [{to: stock, access: read, max_staleness: 5s}]}}
         datastores: {stock: {nodes: 3, reads_from: replicas, replication: {mode: async, lag_p99: 4s}}}
     """
-    from archlint.analysis.capabilities.staleness import OldRead, old_reads
-    from archlint.analysis.primitives.forwarding import last_read
-
     limit = given(call.spec.max_staleness)
     for stale in old_reads(last_read(call), analyses):
         if not isinstance(stale, OldRead) or stale.kind not in ("replicas", "copy"):
             continue
         if stale.age is None or stale.age <= limit:
             continue
-        from archlint.checks.fixes.primaries import from_primary
-
         read_primary = f"Read from the primary when the lag is above {show(limit, 's')} (" + from_primary(stale) + ")."
         yield Finding(
             at=call,
@@ -557,8 +554,6 @@ def _early_ack_setting_findings(store: Datastore, allowed: float, analyses: Anal
 
 def _early_ack_finding(store: Datastore, gap: Missing, rpo: float) -> Finding:
     """Return the finding for a setting (`gap`) that acknowledges writes before they are durable."""
-    from archlint.checks.fixes.spare_replicas import advise_spare_replica_first
-
     consequence = gap.otherwise
     durable_settings = {str(gap.key): gap.fix, **gap.changes}
     message = f"'{store.label}' must not lose any writes (RPO 0), but with {gap.cause}, {consequence}"

@@ -34,6 +34,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+lazy from archlint.analysis.primitives.forwarding import only_call
 
 
 def _is_global(lock: Lock) -> bool:
@@ -232,8 +233,6 @@ def cross_partition_transaction(transaction: Transaction, analyses: Analyses) ->
         transactions:
           transfer: {protocol: 2pc, steps: [{do: take the amount, on: accounts}, {do: add the amount, on: accounts}]}
     """
-    from archlint.analysis.primitives.forwarding import only_call
-
     steps_by_store: dict[str, list[str]] = {}
     for step in transaction.steps:
         # A step on a service that makes exactly one write counts for the target of that write.

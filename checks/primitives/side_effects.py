@@ -12,6 +12,7 @@ from archlint.analysis.requests.kinds import made_together
 from archlint.analysis.technology import behind_pooler
 from archlint.checks.findings.assumed_harm import assume_duplicate_matters
 from archlint.checks.fixes.alternatives import key_edit, which_id
+from archlint.common.records import NamedTuple
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -33,8 +34,8 @@ from archlint.plugin import (
     Unknown,
     check,
 )
-from archlint.common.records import NamedTuple
 from archlint.system.naming import name_targets
+lazy from archlint.analysis.primitives.records import verdict_of_earlier_writes
 
 
 class LateRecord(NamedTuple):
@@ -196,8 +197,6 @@ def _late_record(call: Call) -> LateRecord | None:
         later = [write for write in writes if ends_before(call, write)]
         if not later:
             continue
-        from archlint.analysis.primitives.records import verdict_of_earlier_writes
-
         earlier = [write for write in writes if write not in later]
         verdict = verdict_of_earlier_writes(earlier, call, later)
         if not isinstance(verdict, Protection):

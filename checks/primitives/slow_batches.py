@@ -9,8 +9,8 @@ from archlint.analysis.formulas.thresholds import NEAR, exceeds, round_down
 from archlint.analysis.load.rates.messages import may_be_for_batch
 from archlint.analysis.timing.slow_targets import SlowTargets, longest_batch
 from archlint.analysis.timing.usual_times import Batch
-from archlint.fix import manual_step
 from archlint.common.phrases import listed_names
+from archlint.fix import manual_step
 from archlint.plugin import INFO, Consume, Evidence, Finding, Remedy, edit, either, show, stated
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
@@ -51,9 +50,9 @@ from archlint.plugin import (
 )
 from archlint.system.implied_calls import to_broker
 from archlint.system.naming import name_targets
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.stated_limits import Bound
+lazy from archlint.analysis.limits.run_limits import run_limit
+lazy from archlint.analysis.limits.stated_limits import Bound
+lazy from archlint.checks.fixes.bulkhead_sizes import limit_waiting
 
 LONG_LIVED = frozenset({"websocket", "websockets", "sse", "server-sent-events", "grpc-stream", "streaming"})
 """Protocols whose calls last as long as both sides live; `stays_open` knows more of them."""
@@ -201,8 +200,6 @@ def _wait_summary(caller: str, wait: str, target: str) -> str:
 
 def _client_timeout_finding(call: Call, sdk_limit: Bound, analyses: Analyses) -> Finding:
     """Return the finding for a call with only its SDK's timeout. It is a question if the caller can wait that long."""
-    from archlint.analysis.limits.run_limits import run_limit
-
     retries = client_retries(call)
     attempts = retries.default.value if retries is not None and retries.setting is None else 1.0
     total_wait = sdk_limit.amount * float(attempts)
@@ -242,8 +239,6 @@ def _wait_limit_phrases(send: Call | Publish, analyses: Analyses) -> tuple[str, 
 
     A wait ends with the time limit of the function, or of the request that it is part of.
     """
-    from archlint.analysis.limits.run_limits import run_limit
-
     caller = send.owner
     function_limit = run_limit(caller, analyses.measures)
     in_request = (isinstance(send, Publish) or send.follows_request) and not escapes_request_limit(send)
@@ -303,8 +298,6 @@ def _remedy(call: Call, analyses: Analyses) -> Remedy:
     timeout = timeout_advice(analyses).first_timeout(call)
     if not _can_starve_others(call, analyses):
         return either(timeout)
-    from archlint.checks.fixes.bulkhead_sizes import limit_waiting
-
     concurrency = stated(call.caller.spec, "capacity.concurrency")
     tolerated_share_of_workers = FEW
     bulkhead = limit_waiting(call, int(tolerated_share_of_workers * concurrency), analyses)

@@ -9,8 +9,9 @@ from archlint.analysis.evidence import dated_fields, holder_of, of_protection, s
 from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.memo import once
 from archlint.analysis.operations.derived_data import has_a_source
-from archlint.fix import manual_step
 from archlint.common.phrases import upper_first
+from archlint.common.records import dataclass
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -29,7 +30,6 @@ from archlint.plugin import (
     check,
     stated,
 )
-from archlint.common.records import dataclass
 
 Path = tuple[str | int, ...]
 

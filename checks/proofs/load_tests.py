@@ -11,8 +11,8 @@ from archlint.analysis.load.overload.mitigations import sheds_load
 from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.requests.slo_scope import flows_of_load_test, own_flow
 from archlint.analysis.technology import behaves
-from archlint.fix import manual_step
 from archlint.common.phrases import listed_names
+from archlint.fix import manual_step
 from archlint.plugin import (
     NONE,
     WARNING,

@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import is_unchecked
 from archlint.analysis.replication.counts import members_of
 from archlint.analysis.replication.members import replicates_itself
+from archlint.common.time_units import MONTH
 from archlint.plugin import (
     INFO,
     NONE,
@@ -25,7 +26,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.time_units import MONTH
 
 
 @check("PRF040", "test-pyramid-inverted", severity=INFO, default=False, harm=1, when=3)

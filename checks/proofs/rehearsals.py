@@ -9,8 +9,9 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import latest, of_control, of_experiment, of_rehearsals, plays
 from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.operations.survived_zones import spreads_over_unnamed_zones, survived_zones
-from archlint.fix import manual_step
 from archlint.common.phrases import first_few, listed_names
+from archlint.common.records import dataclass
+from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,
     NONE,
@@ -29,7 +30,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass
 from archlint.system.elements import DependsOn
 
 CONTROLS = (("circuit_breaker", "circuit breaker", "dependency-latency"), ("fallback", "fallback", "dependency-loss"))

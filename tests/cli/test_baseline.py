@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.engine import exit_codes, session
 from archlint.engine.findings.results import Fault, Report
-from archlint.common.records import replace
 
 if TYPE_CHECKING:
     from tests.support.command_line import Run

@@ -164,7 +164,7 @@ def test_a_dataclass_can_derive_from_a_record() -> None:
 
 
 def test_records_import_neither_dataclasses_nor_inspect() -> None:
-    check = "import sys, archlint.common.records; print([name for name in ('dataclasses', 'inspect') if name in sys.modules])"
+    check = "import sys, archlint.common.records; print(sorted({'dataclasses', 'inspect'} & set(sys.modules)))"
     run = subprocess.run([sys.executable, "-c", check], capture_output=True, text=True)
     assert run.stdout == "[]\n", run.stderr
 

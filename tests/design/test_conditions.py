@@ -13,6 +13,7 @@ import yaml
 from click.testing import CliRunner
 
 from archlint.cli.main import group
+from archlint.common.records import replace
 from archlint.design import result
 from archlint.design.clouds import CLOUDS
 from archlint.design.latencies import in_sequence
@@ -25,7 +26,6 @@ from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.knowledge.planning.latency import Latency
 from archlint.plugin import ERROR, WARNING
-from archlint.common.records import replace
 from archlint.report.analysis.design_text import design_text
 
 pytestmark = pytest.mark.tier("ci")

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from archlint.analysis.formulas.pareto import front
+from archlint.common.records import replace
 from archlint.design.capabilities import IN_CODE, MEANS
 from archlint.design.offers import Offers
 from archlint.design.requirements import Requirements, requirements_of
@@ -19,7 +20,6 @@ from archlint.design.search import Search
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.plugin import ERROR, WARNING
-from archlint.common.records import replace
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -8,12 +8,12 @@ from collections.abc import Iterator
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.design.capabilities import IN_CODE, MEANS
 from archlint.design.offers import Offers
 from archlint.design.requirements import External, Requirements
 from archlint.design.scoring import Scorer
 from archlint.design.search import Search
-from archlint.common.records import replace
 
 JUDGE = Scorer(datetime.date(2026, 12, 1), Offers())
 FIGURES = {"BoundedStaleness": "(5s)", "FaultTolerance": "(2)"}

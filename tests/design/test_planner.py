@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.design.choices import Choice, RegionLayout
 from archlint.design.offers import Offers
 from archlint.design.requirements import Requirements
 from archlint.design.storage import size_cache, size_log, size_store
 from archlint.design.workload import workload_of
-from archlint.common.records import replace
 
 OFFERS = Offers()
 LAYOUT = RegionLayout(("us-east-1",), ("us-east-1a", "us-east-1b", "us-east-1c"))

@@ -4,9 +4,9 @@ from types import SimpleNamespace
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.design.result import _rules_out_design
 from archlint.plugin import WARNING
-from archlint.common.records import replace
 from archlint.testing import lint, whole
 
 SLOW_CONSUMER = """

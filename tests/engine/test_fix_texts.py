@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.running.visiting import Visit
 from archlint.engine.session import run
 from archlint.fix import Fix, as_fix
-from archlint.common.records import replace
 from archlint.report.findings.folding import fold_findings
 from archlint.system.elements import Topic
 from archlint.testing import TODAY, cases, lint, whole

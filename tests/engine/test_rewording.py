@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.engine.exit_codes import exit_code
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.live import fixes, instructions
@@ -21,7 +22,6 @@ from archlint.engine.session import run
 from archlint.fix import Fix, Remedy
 from archlint.knowledge.parsing import rows_of
 from archlint.plugin import Finding
-from archlint.common.records import replace
 from archlint.report import RenderOptions, render
 from archlint.report.findings.fix_choices import choices_of
 from archlint.report.findings.question_choice import choose_questions

@@ -8,9 +8,9 @@ import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
+from archlint.common.yaml_scalars import resolve
 from archlint.manifest.text.problems import Place, Problem
 from archlint.manifest.text.reader import Document, read
-from archlint.common.yaml_scalars import resolve
 
 
 def document(source: str | bytes) -> Document:

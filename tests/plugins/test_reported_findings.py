@@ -1,7 +1,7 @@
 """The findings that `archlint.testing.reports` returns keep their members."""
 
-from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.common.records import replace
+from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.testing import reports
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+from archlint.common.time_units import DAY
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.session import run
@@ -40,7 +41,6 @@ from archlint.plugin import (
     stated,
 )
 from archlint.testing import TODAY, lint, whole
-from archlint.common.time_units import DAY
 from tests.support.plugin_api import plug_in
 
 pytestmark = pytest.mark.tier("ci")

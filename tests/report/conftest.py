@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from archlint.common.notes import Note
 from archlint.engine.findings.results import (
     ClearRow,
     EvidenceRow,
@@ -26,7 +27,6 @@ from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.manifest.text.problems import Place
-from archlint.common.notes import Note
 from archlint.plugin import ERROR, INFO, WARNING, Check, Finding, Service, Severity, check
 from archlint.queries.review import Review, review
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import inspect
 
+from archlint.common.speedups import record_classes
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.plugins import EntryPoint
 from archlint.engine.registry.registry import Registry
-from archlint.common.speedups import record_classes
 
 
 def signature_of(function):

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.load.instances import fewest, zones
 from archlint.analysis.values import Known, Unknown
-from archlint.manifest.field_paths import key_route
 from archlint.common.records import dataclass
-from archlint.system.elements import NONE, Component, System, stated
 from archlint.common.time_units import YEAR
-
-if TYPE_CHECKING:
-    from archlint.manifest.models.changes import ChangeSpec
+from archlint.manifest.field_paths import key_route
+from archlint.system.elements import NONE, Component, System, stated
+lazy from archlint.manifest.models.changes import ChangeSpec
 
 QUANTITIES = ("per", "failure_rate", "restore")
 DATABASE = frozenset({"schema", "schemas", "database", "migration", "migrations", "ddl"})

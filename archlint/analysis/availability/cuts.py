@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Set
 from functools import cached_property
 from operator import attrgetter
-from typing import TYPE_CHECKING, Literal, TypeAlias
+from typing import Literal, TypeAlias
 
 from archlint.analysis.availability.domains import HOST, SOFTWARE, WIDE, Domain
 from archlint.analysis.availability.downtime import Budget, Failure, Failures, share_of_one_node, with_stated_recovery
@@ -32,15 +32,12 @@ from archlint.analysis.requests.paths import Entry, Reliance, alternatives, entr
 from archlint.analysis.requests.slo_scope import SloScope, fronts_of, has_default_slo_throughout, is_best_effort
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
-from archlint.manifest.field_paths import key_route
 from archlint.common.phrases import listed_names
 from archlint.common.records import dataclass, field, replace
+from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Cache, Component, Datastore, Dependency, External, Flow, System, given, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.availability.cycles import Cycle
-    from archlint.knowledge.catalogue import Catalogue
-
+lazy from archlint.analysis.availability.cycles import Cycle, dependency_cycles
+lazy from archlint.knowledge.catalogue import Catalogue
 
 Cause: TypeAlias = Literal["replicas", "alternatives", "rescuer"]
 
@@ -287,8 +284,6 @@ class SingleFailures:
     @cached_property
     def cycles(self) -> tuple[Cycle, ...]:
         """Return the cycles of run-time dependencies, one for each group of components that reach each other."""
-        from archlint.analysis.availability.cycles import dependency_cycles
-
         return tuple(dependency_cycles(self.systems))
 
     @property

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.load.instances import zones
 from archlint.analysis.machines import has_nodes
 from archlint.analysis.replication.counts import least_instances, replication_of
@@ -12,9 +10,7 @@ from archlint.analysis.settings.switches import switched_off
 from archlint.analysis.technology import behaves, mode_of, runs
 from archlint.analysis.values import Known
 from archlint.system.elements import NONE, Cache, Component, Datastore, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.technology import Deployment
+lazy from archlint.knowledge.technology import Deployment
 
 _MULTI_AZ_NAMES = frozenset({"multi-az", "multi-az-cluster", "zone-redundant"})
 _WITHIN_A_ZONE = ("instance", "host")

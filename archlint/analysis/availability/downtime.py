@@ -8,7 +8,7 @@ from __future__ import annotations
 import math
 from collections import Counter
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.availability.domains import Domain, Topologies
 from archlint.analysis.availability.measurements import availability_bound, measured_availability, own_availability
@@ -19,11 +19,9 @@ from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.technology import logical_stores
 from archlint.analysis.values import Known
 from archlint.common.records import dataclass, replace
-from archlint.system.elements import NONE, Component, Flow, stated
 from archlint.common.time_units import YEAR
-
-if TYPE_CHECKING:
-    from archlint.knowledge.catalogue import Catalogue
+from archlint.system.elements import NONE, Component, Flow, stated
+lazy from archlint.knowledge.catalogue import Catalogue
 
 
 @dataclass(frozen=True, slots=True)

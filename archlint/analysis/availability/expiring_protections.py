@@ -33,8 +33,8 @@ from archlint.analysis.requests.covers import (
 )
 from archlint.analysis.requests.paths import Reliance, answers_fully, providers, reliance_on, with_callers
 from archlint.analysis.settings.switches import disabled_zone_redundancy
-from archlint.manifest.units import format_duration, format_quantity
 from archlint.common.records import dataclass, replace
+from archlint.manifest.units import format_duration, format_quantity
 from archlint.system.elements import Component, Dependency, Element, Outside, Publish, Send, Topic, given
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterator
 from math import ceil
-from typing import TYPE_CHECKING
 
 from archlint.analysis.load.instances import placement, zones
 from archlint.analysis.machines import has_nodes, is_managed
@@ -16,13 +15,11 @@ from archlint.analysis.replication.members import commits_by_majority, replicati
 from archlint.analysis.replication.writes import copies_awaited
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
-from archlint.manifest.absent import present
 from archlint.common.records import NamedTuple
+from archlint.manifest.absent import present
 from archlint.system.elements import Component, Datastore, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.geography.gravity import Geography
-    from archlint.analysis.settings.protocols import HasMeasures
+lazy from archlint.analysis.geography.gravity import Geography
+lazy from archlint.analysis.settings.protocols import HasMeasures
 
 _PRIMARY_AND_ONE_STANDBY = 2
 

@@ -6,7 +6,7 @@ import math
 from collections.abc import Hashable, Iterator, Sequence
 from functools import cached_property
 from itertools import pairwise
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
 
 from archlint.analysis.availability.changes import Change, change, classes_of, reaches
 from archlint.analysis.availability.domains import Domain
@@ -33,10 +33,8 @@ from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.values import Known
 from archlint.common.records import dataclass
 from archlint.system.elements import Component, Dependency, External, Flow, Outside, Topic
-
-if TYPE_CHECKING:
-    from archlint.analysis.availability.cache_ages import CacheAges
-    from archlint.manifest.models.changes import ChangeSpec
+lazy from archlint.analysis.availability.cache_ages import CacheAges
+lazy from archlint.manifest.models.changes import ChangeSpec
 
 
 @dataclass(frozen=True, slots=True)
@@ -188,8 +186,6 @@ class Needs:
         """Return the `max_age`s of the caches above each node, or None if the flow uses no cached response."""
         if not any(isinstance(node, CachedWithin) for node in self._below_the_flow):
             return None
-        from archlint.analysis.availability.cache_ages import CacheAges
-
         return CacheAges[Node](self._flow, self._needs_with_ages, SPANS * self._most_followed)
 
     def _needs_with_ages(self, node: Node) -> Iterator[tuple[Node, float]]:

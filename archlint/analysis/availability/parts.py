@@ -32,8 +32,9 @@ from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.timing.proxies import has_standby
 from archlint.analysis.values import Known
 from archlint.analysis.zero_values import stopping_field, zero_count_field
-from archlint.manifest.field_paths import key_route
 from archlint.common.records import dataclass, replace
+from archlint.common.time_units import YEAR
+from archlint.manifest.field_paths import key_route
 from archlint.system.elements import (
     Broker,
     Component,
@@ -46,7 +47,6 @@ from archlint.system.elements import (
     Topic,
     stated,
 )
-from archlint.common.time_units import YEAR
 
 
 @dataclass(frozen=True, slots=True)

@@ -19,9 +19,9 @@ from archlint.analysis.formulas.graph import Graph, cyclic_components, path_in
 from archlint.analysis.formulas.requirements import Group, Requirements
 from archlint.analysis.requests.paths import alternatives
 from archlint.analysis.requests.units import restriction_of
+from archlint.common.records import dataclass, replace
 from archlint.manifest.absent import present
 from archlint.manifest.field_paths import key_route
-from archlint.common.records import dataclass, replace
 from archlint.system.build import listed
 from archlint.system.elements import (
     Cache,

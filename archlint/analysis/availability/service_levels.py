@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.memo import once
 from archlint.analysis.technology import mode_of, running, served_at, technology_of
 from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Topic, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.knowledge.technology import Deployment, Limit, Setting, Technology
+lazy from archlint.analysis.availability.deployments import deployment_of
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.technology import DEPLOYMENTS, Condition, Deployment, Limit, Setting, Technology
 
 _MANAGEMENT_SCOPES = ("API endpoint", "control plane")
 """Beginnings of the scopes of SLAs that cover the management of a cluster, and not its requests."""
@@ -56,8 +53,6 @@ def service_level(component: Component, knowledge: Catalogue) -> ServiceLevel | 
     server = served_at(component)
     if server is not component and _technology_with_sla(server, knowledge) is not None:
         return None
-    from archlint.analysis.availability.deployments import deployment_of
-
     deployment = deployment_of(component)
     level = _level_for(component, technology, deployment)
     if level is not None or deployment is None:
@@ -107,8 +102,6 @@ def _level_for(
 
 def _setting_of(component: Component, technology: Technology) -> Setting:
     """Return the component's mode and version, and its tier if an SLA names it."""
-    from archlint.knowledge.technology import Condition, Setting
-
     version = str(technology_of(component)).partition("@")[2] or None
     tier = stated(component.spec, "settings.tier")
     setting = technology.completed(Setting(mode_of(component), version, None if tier is None else str(tier)))
@@ -146,8 +139,6 @@ def _precedence(sla: Limit) -> tuple[bool, bool, int, float]:
 
 def _redundancy(deployment: Deployment | None) -> int:
     """Return the deployment's rank, which is higher for more redundancy, and lowest for None."""
-    from archlint.knowledge.technology import DEPLOYMENTS
-
     return -1 if deployment is None else DEPLOYMENTS.index(deployment)
 
 

@@ -4,23 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from types import MappingProxyType
-from typing import TYPE_CHECKING
 
 from archlint.analysis.load.consumers import consumers
 from archlint.analysis.settings.configuration import Setting, flag
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import key_in_version_of, running, tier_of
 from archlint.analysis.values import Known
+from archlint.common.records import NamedTuple
 from archlint.fix import Remedy, joined, manual_step, quoted_edit
 from archlint.knowledge.blocks.names import Capability as Capability
 from archlint.knowledge.guarantees import ANY, Reason, Ruling, rule_on
 from archlint.knowledge.guarantees import Use as Use
 from archlint.manifest.field_paths import key_route
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Element, Topic
-
-if TYPE_CHECKING:
-    from archlint.knowledge.technology import Technology
+lazy from archlint.analysis.capabilities.traits import has_trait
+lazy from archlint.knowledge.conditions import Setting as Way
+lazy from archlint.knowledge.technology import Technology
 
 _INCLUDES: Mapping[Capability, tuple[Capability, Use]] = {
     "LinearizableWrite": ("ReadYourWrites", "reads"),
@@ -128,8 +127,6 @@ def answer_of(
     technology = None if software is None else analyses.knowledge.as_run(software)
     if software is None or technology is None or not technology.guarantees:
         return Answer()
-    from archlint.knowledge.conditions import Setting as Way
-
     settings = _Settings(component, callers, technology, analyses)
     deployment = technology.completed(
         Way(software.mode or _implied_mode(component, technology), software.version, tier_of(component))
@@ -416,6 +413,4 @@ def _implied_mode(component: Component, technology: Technology) -> str | None:
 
 
 def _has_one_of(traits: Iterable[str], component: Component, analyses: HasMeasures) -> bool:
-    from archlint.analysis.capabilities.traits import has_trait
-
     return any(has_trait(component, trait, analyses) for trait in traits)

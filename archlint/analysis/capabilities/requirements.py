@@ -7,9 +7,9 @@ from collections.abc import Iterable, Iterator
 
 from archlint.analysis.requests.paths import entries_of_draft
 from archlint.analysis.requests.slo_scope import is_best_effort
+from archlint.common.records import dataclass
 from archlint.knowledge.blocks.names import CAPABILITIES, Capability
 from archlint.manifest.units import UnitError, parse_quantity
-from archlint.common.records import dataclass
 from archlint.system.elements import Component, Element, Flow, System, stated
 
 _LABEL = re.compile(r"([A-Za-z\s_-]++)(?:\((.*)\))?")

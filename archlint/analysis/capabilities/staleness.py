@@ -15,6 +15,7 @@ from archlint.analysis.technology import does, served_at
 from archlint.analysis.values import Unknown
 from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Cache, Call, Component, Datastore, Element, stated
+lazy from archlint.analysis.primitives.cache_entries import ttl_of
 
 Kind: TypeAlias = Literal["replicas", "copy", "cache", "projection"]
 
@@ -78,8 +79,6 @@ def reads_replicas(call: Call, store: Component) -> bool:
 
 def _stale_cache_reads(call: Call, cache: Cache) -> Iterator[OldRead | Unknown]:
     """Yield the stale read from a cache that writes do not invalidate, or Unknown for a missing field."""
-    from archlint.analysis.primitives.cache_entries import ttl_of
-
     source = cache.backed_by
     if source is None or cache.spec.strategy in _STRATEGIES_UPDATED_ON_WRITE:
         return

@@ -8,7 +8,7 @@ from __future__ import annotations
 import math
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
 
 from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.cascades.held_slots import holds_a_slot, is_bounded
@@ -24,10 +24,8 @@ from archlint.analysis.timing.slow_targets import rounds, time_waited
 from archlint.analysis.values import Known
 from archlint.common.records import dataclass, field
 from archlint.system.elements import Cache, Call, Component, Dependency, Flow, Topic, given, works
-
-if TYPE_CHECKING:
-    from archlint.analysis.load.capacity import Capacity
-    from archlint.analysis.timing.retries import Retries
+lazy from archlint.analysis.load.capacity import Capacity
+lazy from archlint.analysis.timing.retries import Retries
 
 Wait: TypeAlias = Mapping[float, float]
 """The share of requests by the seconds that they wait."""

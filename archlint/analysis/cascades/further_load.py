@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.cascades.fallback_load import TakenOver, taken_over, taking
 from archlint.analysis.formulas.graph import postorder
@@ -20,10 +19,10 @@ from archlint.analysis.requests.paths import alternatives, with_callers
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.common.records import replace
 from archlint.system.elements import Cache, Call, Component, Service, System
-
-if TYPE_CHECKING:
-    from archlint.analysis.cascades.answers import FailureRates
-    from archlint.analysis.cascades.cascade import OutageModel
+lazy from archlint.analysis.cascades.answers import FailureRates
+lazy from archlint.analysis.cascades.cascade import Loss, OutageModel, cascade
+lazy from archlint.analysis.cascades.shifted_load import offered, shifted
+lazy from archlint.analysis.formulas.chances import Effort
 
 WORK = 5_000
 """The budget for one system, in losses x affected components. At least `FEWEST` losses are tried."""
@@ -87,7 +86,6 @@ class _AllAtOnce(AssumedTraffic):
 
 def _components_at_risk(load: Load, substitutes: Mapping[Call, Sequence[Component]]) -> set[Component]:
     """Return the components that all fallbacks together would overload, but no direct fallback or failover does."""
-    from archlint.analysis.cascades.shifted_load import offered
 
     def handled(component: Component, arriving: Amount) -> Amount:
         return offered(load.solution, component, arriving)
@@ -161,10 +159,6 @@ def _needed_by(call: Call) -> list[Component]:
 
 def _state_after_loss(model: OutageModel, lost: Component) -> tuple[FailureRates, Solution]:
     """Return the failure rates and the loads right after the loss, before any retries or overloads."""
-    from archlint.analysis.cascades.cascade import Loss, cascade
-    from archlint.analysis.cascades.shifted_load import shifted
-    from archlint.analysis.formulas.chances import Effort
-
     # Each loss has its own budget, so that the order of the losses changes nothing.
     end = cascade(replace(model, effort=Effort()), Loss((lost,)), follow=False)
     return end.answers, shifted(model.capacity.load, end.answers, tries=lambda _: 1.0, refused=end.refused)

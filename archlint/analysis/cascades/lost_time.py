@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence, Set
-from typing import TYPE_CHECKING
 
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.element_availability import USUAL_COMMON_CAUSE
@@ -19,9 +18,7 @@ from archlint.analysis.formulas.reliability import redundant
 from archlint.analysis.replication.recovery import failover_time
 from archlint.common.records import dataclass
 from archlint.system.elements import Broker, Component, given, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.cascades.cascade import OutageModel
+lazy from archlint.analysis.cascades.cascade import OutageModel
 
 
 @dataclass(frozen=True, slots=True)

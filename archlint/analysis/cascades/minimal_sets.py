@@ -11,11 +11,11 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cache, partial
 from itertools import groupby
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
 
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.cascades.cached_answers import AfterExpiry, CachedAnswers
-from archlint.analysis.cascades.cascade import Cascade, Loss, cascade, has_capacities
+from archlint.analysis.cascades.cascade import Cascade, Loss, OutageModel, cascade, has_capacities
 from archlint.analysis.cascades.lost_time import Ends as Ends
 from archlint.analysis.cascades.lost_time import LostTimes
 from archlint.analysis.cascades.lost_time import all_lost as all_lost
@@ -37,9 +37,6 @@ from archlint.analysis.requests.paths import Entry, share_of
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.common.records import NamedTuple, dataclass, replace
 from archlint.system.elements import Cache, Component, Flow, Outside, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.cascades.cascade import OutageModel
 
 _LossSet: TypeAlias = tuple[Element, ...]
 

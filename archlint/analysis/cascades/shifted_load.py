@@ -6,7 +6,6 @@ Values are differences from the healthy state: a declared load stays, plus what 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING
 
 from archlint.analysis.load.overload.amplification import REPORTED
 from archlint.analysis.load.rates.known_load import AssumedLoad, AssumedTraffic, defaults_of
@@ -18,9 +17,7 @@ from archlint.analysis.timing.balancers import attempts_through_balancers, balan
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Cache, Call, Component, Flow, Publish, System, given
 from archlint.system.implied_calls import ways_in
-
-if TYPE_CHECKING:
-    from archlint.analysis.cascades.answers import FailureRates
+lazy from archlint.analysis.cascades.answers import FailureRates
 
 LEAST = 1e-12
 """A share below this is rounding error."""

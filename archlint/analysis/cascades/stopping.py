@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterator, Mapping, Sequence
 from functools import cache, cached_property
 from itertools import filterfalse
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
 
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.losses import Node
@@ -22,9 +22,7 @@ from archlint.analysis.replication.leaders import StoreLeader
 from archlint.analysis.requests.paths import Entry, passed_by
 from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Flow
-
-if TYPE_CHECKING:
-    from archlint.analysis.cascades.cascade import OutageModel
+lazy from archlint.analysis.cascades.cascade import OutageModel
 
 Element: TypeAlias = Component | Domain
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.availability.domains import primary_stands_in
 from archlint.analysis.cascades.cascade import Cascade, cascade, strained, uses_in
@@ -18,9 +17,7 @@ from archlint.analysis.usage.resources import Shortage, before_and_after, usages
 from archlint.analysis.values import Known
 from archlint.common.records import replace
 from archlint.system.elements import Caller, Component, Dependency, Service, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.timing.latency import Latencies
+lazy from archlint.analysis.timing.latency import Latencies
 
 
 def failing_over(figures: OutageModel, end: Cascade) -> Iterator[Component]:

@@ -4,18 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.costs.charges import Charge, Unpriced, shown_count
 from archlint.analysis.costs.machines import SPOT, Count, with_licence
 from archlint.analysis.costs.tariff import Tariff, source_of
 from archlint.analysis.values import Unknown
-from archlint.knowledge.planning.price import word_of
 from archlint.common.records import replace
+from archlint.knowledge.planning.price import Price, PriceList, word_of
 from archlint.system.elements import stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.planning.price import Price, PriceList
 
 _USAGE_UNITS = ("million_requests", "request", "gb", "tib", "mb", "gb_second", "vcpu_second")
 

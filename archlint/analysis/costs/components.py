@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.costs.billing import billed_charges, lists_machines
 from archlint.analysis.costs.charges import Charge, ComponentCost, Dependent, Unpriced
@@ -17,9 +16,7 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import server_of, slug_of
 from archlint.common.records import replace
 from archlint.system.elements import NONE, Client, Component, External, Job, System, Topic, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.planning.price import Price, PriceList
+lazy from archlint.knowledge.planning.price import Price, PriceList
 
 CostTerm = Charge | Dependent | Unpriced
 

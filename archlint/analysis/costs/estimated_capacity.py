@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from archlint.analysis.limits.measures.topics import Inflow
 from archlint.analysis.load.instances import greatest, replication_factor, states_only_machines
@@ -10,11 +10,11 @@ from archlint.analysis.technology import behaves, logical_stores, running, runs,
 from archlint.analysis.values import Known
 from archlint.common.records import dataclass, replace
 from archlint.system.elements import Broker, Component, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.load.rates.offered_load import Load
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.knowledge.planning.rates import Cluster, Rates
+lazy from archlint.analysis.costs.machines import size_of
+lazy from archlint.analysis.costs.tariff import named_machine, tariff_of
+lazy from archlint.analysis.load.rates.offered_load import Load
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.planning.rates import COPIES, Cluster, Rates, rates_of
 
 UNITS = {"reads": "/s", "writes": "/s", "messages": "/s", "bytes": "B/s"}
 
@@ -63,8 +63,6 @@ def estimated_use(component: Component, analyses: DerivedCapacity, lost_nodes: i
     nodes = cluster.nodes - lost_nodes
     if nodes <= 0:
         return None
-    from archlint.knowledge.planning.rates import rates_of
-
     capacities = analyses.knowledge.capacities
     typical_rates = _remaining(rates_of(capacities, software.lineage, cluster), nodes / cluster.nodes)
     best_rates = _remaining(rates_of(capacities, software.lineage, cluster, "high"), nodes / cluster.nodes)
@@ -120,8 +118,6 @@ def _cluster_size(component: Component, analyses: DerivedCapacity) -> Cluster | 
     vcpu = _processors_of_machine(component, analyses) if _names_a_machine(component) else _processor_limit(component)
     if not vcpu:
         return None
-    from archlint.knowledge.planning.rates import COPIES, Cluster
-
     factors = [topic.spec.replication_factor for topic in getattr(component, "topics", {}).values()]
     copies = min(filter(None, [replication_factor(component), *factors]), default=COPIES)
     is_single_leader_database = behaves(component, "locks-rows") and behaves(component, "has-one-leader")
@@ -133,16 +129,11 @@ def _cluster_size(component: Component, analyses: DerivedCapacity) -> Cluster | 
 def _names_a_machine(component: Component) -> bool:
     if not stated(component.spec, "settings"):
         return False  # avoids importing the price modules in most runs
-    from archlint.analysis.costs.tariff import named_machine
-
     return named_machine(component) is not None
 
 
 def _processors_of_machine(component: Component, analyses: DerivedCapacity) -> float | None:
     """Return the CPUs of the machine type that the component's settings name, at least 1; None if unknown."""
-    from archlint.analysis.costs.machines import size_of
-    from archlint.analysis.costs.tariff import tariff_of
-
     machine = tariff_of(component, analyses.knowledge.prices).machine
     if machine:
         vcpu = machine.vcpu

@@ -6,7 +6,6 @@ import math
 import re
 from collections.abc import Iterator
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.costs.charges import Charge, Dependent, Unpriced, shown_count
 from archlint.analysis.costs.tariff import Tariff, named_machine, source_of
@@ -16,9 +15,7 @@ from archlint.analysis.orchestration import is_platform
 from archlint.analysis.timing.proxies import standbys
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Component, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.planning.price import Price, PriceList
+lazy from archlint.knowledge.planning.price import Price, PriceList
 
 Count = Known[tuple[int, int]] | Unknown
 

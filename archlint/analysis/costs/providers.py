@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.technology import running
-from archlint.knowledge.planning.price import provider_named
+from archlint.knowledge.planning.price import PriceList, provider_named
 from archlint.knowledge.planning.regions import factor_of, provider_at, region_named
 from archlint.system.elements import Component, System, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.planning.price import PriceList
 
 
 def billed_by(component: Component, prices: PriceList, technology: str | None) -> str | None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.costs.charges import Charge, Dependent, Unpriced
 from archlint.analysis.costs.providers import regions_of
@@ -12,9 +11,7 @@ from archlint.analysis.costs.usage import kept, one_copy
 from archlint.analysis.technology import does
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.planning.price import Price
+lazy from archlint.knowledge.planning.price import Price
 
 LOCAL_SLACK = 1.1
 """The tolerance for a local disk's size, because a manifest may describe 5,000 GB as 5TiB."""

@@ -6,7 +6,6 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 from math import fsum
-from typing import TYPE_CHECKING
 
 from archlint.analysis.costs.billing import billed_charges
 from archlint.analysis.costs.charges import Charge, ComponentCost, Unpriced
@@ -17,16 +16,14 @@ from archlint.analysis.geography.transfer import Moved, Transfers
 from archlint.analysis.load.rates.known_load import AssumedLoad, with_defaults
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.values import Known
-from archlint.knowledge.planning.regions import regions
-from archlint.manifest.field_paths import key_route
 from archlint.common.phrases import listed_names
 from archlint.common.records import dataclass
-from archlint.system.elements import Component, Flow, System
 from archlint.common.time_units import MONTH
-
-if TYPE_CHECKING:
-    from archlint.analysis.costs.flows import FlowShares
-    from archlint.knowledge.catalogue import Catalogue
+from archlint.knowledge.planning.regions import regions
+from archlint.manifest.field_paths import key_route
+from archlint.system.elements import Component, Flow, System
+lazy from archlint.analysis.costs.flows import FlowShares
+lazy from archlint.knowledge.catalogue import Catalogue
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,8 +137,6 @@ class Costs:
 
     @cached_property
     def _shares(self) -> FlowShares:
-        from archlint.analysis.costs.flows import FlowShares
-
         return FlowShares(self.systems)
 
     def of_flows(self, cost: SystemCost) -> tuple[FlowCost, ...]:

@@ -4,18 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.costs.providers import billed_by, region_of
 from archlint.analysis.technology import running
-from archlint.knowledge.parsing import rows_of
-from archlint.knowledge.planning.price import word_of
-from archlint.knowledge.planning.regions import factor_of
 from archlint.common.records import dataclass, replace
+from archlint.knowledge.parsing import rows_of
+from archlint.knowledge.planning.price import Price, PriceList, word_of
+from archlint.knowledge.planning.regions import factor_of
 from archlint.system.elements import Component, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.planning.price import Price, PriceList
+lazy from archlint.knowledge.planning.sizes import named
 
 MACHINE_SETTINGS = frozenset(
     (
@@ -202,8 +199,6 @@ def _plain_machine_extras(prices: PriceList, provider: str | None) -> tuple[Pric
 
 @lru_cache(maxsize=1024)
 def _machine_prices_named(prices: PriceList, technology: str | None, name: str) -> tuple[Price, ...]:
-    from archlint.knowledge.planning.sizes import named
-
     return tuple(named(prices.machines(technology), name))
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import partial
-from typing import TYPE_CHECKING
 
 from archlint.analysis.costs.charges import Charge, Dependent
 from archlint.analysis.costs.providers import regions_of
@@ -17,13 +16,10 @@ from archlint.analysis.replication.counts import keeps_data, replication_of
 from archlint.analysis.requests.links import is_dead_letter
 from archlint.analysis.technology import runs
 from archlint.analysis.values import Known, Unknown
+from archlint.common.time_units import MONTH
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Broker, Cache, Component, Datastore, given, stated
-from archlint.common.time_units import MONTH
-
-if TYPE_CHECKING:
-    from archlint.knowledge.planning.price import Price
-
+lazy from archlint.knowledge.planning.price import Price
 
 _MEMORY, _CPU = "memory.limit", "scheduling.requests.cpu"
 _CONCURRENCY = "capacity.concurrency"

@@ -52,8 +52,8 @@ from archlint.analysis.primitives.unsafe_writes import (
 from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.requests.kinds import consumes_causing, fan_out_of
 from archlint.analysis.values import Unknown
-from archlint.manifest.absent import NotApplicable
 from archlint.common.records import dataclass, replace
+from archlint.manifest.absent import NotApplicable
 from archlint.system.elements import NONE, Call, Consume, Job, Service, given, stated
 
 _SHORTEST_TASK = 300.0

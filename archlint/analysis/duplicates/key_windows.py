@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator
 from itertools import filterfalse
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.causes import Timer
@@ -29,13 +28,11 @@ from archlint.analysis.timing.library_defaults import retry_schedule
 from archlint.analysis.timing.retries import key_of, redelivery
 from archlint.analysis.timing.retry_policy import longest_waits
 from archlint.analysis.values import Unknown
-from archlint.manifest.units import format_duration
 from archlint.common.records import dataclass, replace
+from archlint.manifest.units import format_duration
 from archlint.system.elements import NONE, Call, Caller, Consume, External, Flow, Publish, given, present, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.timing.backoff import RetrySchedule
-    from archlint.knowledge.technology import Limit, Technology
+lazy from archlint.analysis.timing.backoff import RetrySchedule
+lazy from archlint.knowledge.technology import Limit, Technology
 
 _KEY_LIFETIME = "idempotency_key_lifetime"
 """The id of the limit by which the file of a provider says how long it keeps a key."""

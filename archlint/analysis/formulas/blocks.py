@@ -9,12 +9,9 @@ import math
 from collections.abc import Iterator, Sequence
 from itertools import accumulate
 from operator import mul
-from typing import TYPE_CHECKING
 
 from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.analysis.formulas.diagram import Compiled
+lazy from archlint.analysis.formulas.diagram import Compiled
 
 
 @dataclass(frozen=True, slots=True)

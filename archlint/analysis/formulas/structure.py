@@ -14,15 +14,14 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence, Set
 from functools import cached_property
-from typing import TYPE_CHECKING, Generic, TypeAlias, TypeVar
+from typing import Generic, TypeAlias, TypeVar
 
 from archlint.analysis.formulas.blocks import Alternatives, Bounded, Exact, Interval, products_of_others
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.analysis.formulas.reduction import Reduced, reduce_choices
 from archlint.analysis.formulas.requirements import Group, Requirements
-
-if TYPE_CHECKING:
-    from archlint.analysis.formulas.diagram import Diagram
+lazy from archlint.analysis.formulas.diagram import TRUE, Diagram, OverBudget
+lazy from archlint.analysis.formulas.ordering import arranged
 
 N = TypeVar("N", bound=Hashable)
 
@@ -284,8 +283,6 @@ class _Block(Generic[N]):
 
     def _try_diagram(self, choices: Sequence[Group[N]], budget: int) -> tuple[Exact | None, int]:
         """Return the exact diagram of the choices, or None if it exceeds the budget, and the nodes used."""
-        from archlint.analysis.formulas.ordering import arranged
-
         nodes = self._nodes_below(choices)
         variable_count = sum(1 for node in nodes if self._variable_positions(node))
         max_variables = min(LEVELS, budget // NODES_OF_ONE)
@@ -303,8 +300,6 @@ class _Block(Generic[N]):
         self, choices: Sequence[Group[N]], graph: Graph[N], nodes: list[N], budget: int
     ) -> tuple[Exact | None, int]:
         """Return the diagram with variables in the order of `nodes`, or None if over budget, and the nodes used."""
-        from archlint.analysis.formulas.diagram import Diagram, OverBudget
-
         ordered = [node for node in nodes if self._variable_positions(node)]
         variables_by_level = [self._variable_positions(node) for node in ordered]
         level_by_node = {node: number for number, node in enumerate(ordered)}
@@ -329,8 +324,6 @@ class _Block(Generic[N]):
 
     def _node_functions(self, diagram: Diagram, graph: Graph[N], level: Mapping[N, int]) -> dict[N, int]:
         """Return the function of each node in the diagram."""
-        from archlint.analysis.formulas.diagram import TRUE
-
         variables = {node: diagram.variable(level[node]) if node in level else TRUE for node in graph}
         functions = dict.fromkeys(graph, TRUE)
         # Dependencies come first. A cycle starts from "all work" and is lowered until nothing changes.

@@ -23,6 +23,7 @@ from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import served_at
 from archlint.analysis.values import Known
 from archlint.common.records import dataclass
+from archlint.common.time_units import MONTH
 from archlint.system.elements import (
     NONE,
     Call,
@@ -36,7 +37,6 @@ from archlint.system.elements import (
     given,
     stated,
 )
-from archlint.common.time_units import MONTH
 
 GB = 1e9
 

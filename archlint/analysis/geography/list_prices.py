@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.memo import once
 from archlint.analysis.technology import technology_of
 from archlint.common.records import NamedTuple
-from archlint.system.elements import stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.system.elements import Component, System
+from archlint.system.elements import Component, System, stated
+lazy from archlint.knowledge.catalogue import Catalogue
 
 CROSS_ZONE = "cross_zone_price"
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Literal, TypeAlias
+from typing import Literal, TypeAlias
 
 from archlint.analysis.geography.gravity import Geography, Shares, transfer_cost
 from archlint.analysis.geography.list_prices import ListPrice, between_zones, of_provider
@@ -36,9 +36,7 @@ from archlint.system.elements import (
     patterns_of,
     stated,
 )
-
-if TYPE_CHECKING:
-    from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.catalogue import Catalogue
 
 Scope: TypeAlias = Literal["region", "zone"]
 Crossing: TypeAlias = tuple[str, str, float]

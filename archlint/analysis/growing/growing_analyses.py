@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import cached_property, lru_cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import STEADY, Analyses
 from archlint.analysis.growing.load_curves import LoadCurves
@@ -18,9 +17,7 @@ from archlint.analysis.load.rates.propagation import Handled, Solution
 from archlint.analysis.memo import LazyMapping
 from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.system.elements import Component
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.comparison import Measures
+lazy from archlint.analysis.limits.comparison import Measures
 
 
 class GrowingAnalyses:

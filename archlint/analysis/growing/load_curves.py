@@ -21,8 +21,8 @@ from archlint.analysis.load.rates.propagation import (
     sources_first,
 )
 from archlint.analysis.load.rates.traffic import TrafficMap
-from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.common.records import replace
+from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.system.elements import Component
 
 

@@ -4,13 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.analysis.limits.figures import Peers, Subject
 from archlint.system.elements import Component, External, System, Topic, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.geography.gravity import Geography
+lazy from archlint.analysis.geography.gravity import Geography
 
 Key = tuple[str, str | System, str | None]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cached_property, lru_cache
 from itertools import chain
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from archlint.analysis.formulas.thresholds import NEAR, exceeds
 from archlint.analysis.limits.configured_values import configured_values
@@ -29,18 +29,17 @@ from archlint.analysis.settings.configuration import Setting, setting
 from archlint.analysis.settings.stated_settings import StatedSettings
 from archlint.analysis.technology import known_tier_in, platforms_of, protocols_of, running, server_of, technology_of
 from archlint.analysis.values import Unknown
-from archlint.knowledge.measures import ACCESS_OF_MEASURE, MEASURES
 from archlint.common.records import NamedTuple
+from archlint.knowledge.measures import ACCESS_OF_MEASURE, MEASURES
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Component, Element, System, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.geography.gravity import Geography
-    from archlint.analysis.limits.accounts import Accounts
-    from archlint.analysis.load.rates.offered_load import Load
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.knowledge.running import Running
-    from archlint.knowledge.technology import Limit, Technology
+lazy from archlint.analysis.geography.gravity import Geography
+lazy from archlint.analysis.limits.accounts import Accounts
+lazy from archlint.analysis.load.rates.offered_load import Load
+lazy from archlint.knowledge import conditions
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.running import Running
+lazy from archlint.knowledge.technology import Limit, Technology
 
 _RATES = ("per_second", "bytes_per_second")
 """The dimensions of rates."""
@@ -350,8 +349,6 @@ class Measures:
 
     @cached_property
     def _accounts(self) -> Accounts:
-        from archlint.analysis.limits.accounts import Accounts
-
         return Accounts(self.inputs.systems, self.inputs.geography, self.subject)
 
     @once
@@ -417,9 +414,7 @@ def _limits_in_setup(
     technology = knowledge.as_run(running_as)
     if technology is None:
         return None
-    from archlint.knowledge.conditions import Setting
-
-    setup = Setting(running_as.mode, running_as.version, tier)
+    setup = conditions.Setting(running_as.mode, running_as.version, tier)
     return TechnologyLimits(technology.with_keys_set(keys, setup) if keys else technology, setup, keys)
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import copy
 import math
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.load.connections.callers import of_processes, opened_by
 from archlint.analysis.load.instances import zones
@@ -22,11 +22,9 @@ from archlint.analysis.timing.balancers import BALANCER_FIELDS
 from archlint.knowledge.measures import UNITS
 from archlint.manifest.fast_path.specs import section_reader
 from archlint.system.elements import ATTRIBUTES, Broker, Call, Component, Element, Network, Service, Topic, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.knowledge.keys import Key
-    from archlint.knowledge.technology import Technology
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.keys import Key
+lazy from archlint.knowledge.technology import Technology
 
 _TEXT_FIELDS = ("pods.range", "pool_mode")
 """Fields that take the text of a setting. From a list for IPv4 and IPv6 they take the IPv4 range."""

@@ -7,14 +7,11 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.limits.figures import Figure, Relation, Subject
 from archlint.analysis.limits.stated_limits import configured, setting_that_allows
 from archlint.system.elements import Broker, Component, Job, Network, Service, Topic, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.technology import Limit, Technology
+lazy from archlint.knowledge.technology import Limit, Technology
 
 CONFIGURED = "configured"
 """The `means` key for configured values. A setting's `relation` converts an amount to a bare number for its key."""

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import nearest_start
 from archlint.analysis.limits.connections import ConnectionLimit, connection_limit, pools_at
@@ -18,9 +17,7 @@ from archlint.analysis.technology import server_of
 from archlint.analysis.values import Known
 from archlint.common.records import dataclass
 from archlint.system.elements import Call, Component, Service
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.comparison import Measures
+lazy from archlint.analysis.limits.comparison import Measures
 
 
 @dataclass(frozen=True, slots=True)

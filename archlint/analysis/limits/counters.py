@@ -10,8 +10,8 @@ from archlint.analysis.technology import behaves, is_postgresql, technology_of
 from archlint.analysis.values import Unknown
 from archlint.common.name_words import words_of_name
 from archlint.common.records import NamedTuple
-from archlint.system.elements import Component
 from archlint.common.time_units import DAY, MONTH
+from archlint.system.elements import Component
 
 XID = frozenset(
     {"xid", "txid", "transactionid", "transactionids", "datfrozenxid", "relfrozenxid", "maximumusedtransactionids"}

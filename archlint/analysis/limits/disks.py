@@ -9,8 +9,8 @@ from archlint.analysis.settings.meanings import bytes_in, seconds_in, setting_fo
 from archlint.analysis.technology import does
 from archlint.analysis.values import Known, Unknown
 from archlint.common.records import dataclass
-from archlint.system.elements import Component, Datastore, stated
 from archlint.common.time_units import MONTH
+from archlint.system.elements import Component, Datastore, stated
 
 
 @dataclass(frozen=True, slots=True)

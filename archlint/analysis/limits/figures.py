@@ -9,23 +9,20 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterator, Mapping
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.load.instances import greatest, instances_field
 from archlint.analysis.settings.protocols import HasSettings
 from archlint.analysis.values import Unknown
 from archlint.common.records import NamedTuple
-from archlint.system.elements import stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.participants import Involved
-    from archlint.analysis.load.partitions.busiest_units import BusiestUnit
-    from archlint.analysis.load.partitions.key_data import KeyData
-    from archlint.analysis.load.rates.offered_load import Load
-    from archlint.analysis.settings.configuration import Setting
-    from archlint.knowledge.technology import Limit, Technology
-    from archlint.system.elements import Component, Element
+from archlint.system.elements import Component, Element, stated
+lazy from archlint.analysis.limits.participants import Involved
+lazy from archlint.analysis.load.partitions.busiest_units import BusiestUnit
+lazy from archlint.analysis.load.partitions.key_data import KeyData
+lazy from archlint.analysis.load.rates.offered_load import Load
+lazy from archlint.analysis.settings.configuration import Setting
+lazy from archlint.knowledge.technology import Limit, Technology
 
 
 class Bound(NamedTuple):

@@ -5,6 +5,8 @@ from __future__ import annotations
 from archlint.knowledge.catalogue import Catalogue
 from archlint.system.elements import Broker, Cache, Component, Datastore, Topic, stated
 from archlint.system.workspace import Workspace
+lazy from archlint.analysis.limits.configured_fields import fill_from_logical_stores, fill_from_settings
+lazy from archlint.analysis.replication.unmet import correct_declarations
 
 _REDUNDANCY_FIELDS = (
     "replication.mode",
@@ -23,19 +25,13 @@ def read_settings(workspace: Workspace, catalogue: Catalogue) -> None:
     components = [component for system in workspace.systems.values() for component in system.components.values()]
     configured = [component for component in components if getattr(component.spec, "settings", None)]
     if configured:
-        from archlint.analysis.limits.configured_fields import fill_from_settings
-
         fill_from_settings(configured, catalogue)
     hosted = [
         component for component in components if isinstance(component, Datastore | Cache) and component.spec.runs_on
     ]
     if hosted:
-        from archlint.analysis.limits.configured_fields import fill_from_logical_stores
-
         fill_from_logical_stores(hosted)
     if replicated := list(filter(declares_redundancy, components)):
-        from archlint.analysis.replication.unmet import correct_declarations
-
         correct_declarations(replicated)
 
 

@@ -7,8 +7,8 @@ import datetime
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.growth import after, figures_date, month_name
 from archlint.common.records import NamedTuple
-from archlint.system.elements import Component
 from archlint.common.time_units import MONTH
+from archlint.system.elements import Component
 
 MAX_DATED_YEARS = 2
 """A growth rate rarely holds for longer, so a later forecast gets no date."""

@@ -8,8 +8,8 @@ import math
 from archlint.analysis.load.partition_keys import key_of
 from archlint.analysis.values import Unknown
 from archlint.common.records import NamedTuple
-from archlint.system.elements import NONE, Component, Datastore, stated
 from archlint.common.time_units import MONTH
+from archlint.system.elements import NONE, Component, Datastore, stated
 
 SOON = 3.0
 """Months. A limit that is reached later than this is less urgent than one that fails today."""

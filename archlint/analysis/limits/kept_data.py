@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING
 
 from archlint.analysis.limits.measures.topics import Inflow
 from archlint.analysis.limits.partitioned_logs import SettingValue, copies, is_compacted, least_default_copies, setting
@@ -12,10 +11,8 @@ from archlint.analysis.load.partitions.busiest_units import busiest_unit
 from archlint.analysis.values import Known, Unknown
 from archlint.common.records import NamedTuple
 from archlint.system.elements import Topic
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.figures import HasLoad, Subject
-    from archlint.analysis.settings.protocols import HasSettings
+lazy from archlint.analysis.limits.figures import HasLoad, Subject
+lazy from archlint.analysis.settings.protocols import HasSettings
 
 _SIZE_LIMIT_KEYS = (("local.retention.bytes", "log.local.retention.bytes"), ("retention.bytes", "log.retention.bytes"))
 """Settings that limit the bytes of a partition, on the broker and in total; of each pair the stronger first."""

@@ -6,7 +6,7 @@ broker). Otherwise the technology's default applies, which the catalogue knows b
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.load.instances import greatest, zones
 from archlint.analysis.settings.protocols import HasKnowledge, HasMeasures, HasSettings
@@ -14,9 +14,7 @@ from archlint.analysis.technology import does, running, runs, technology_of, tie
 from archlint.analysis.values import Known, Unknown
 from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Broker, Component, Element, Publish, Topic, given, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.technology import Technology
+lazy from archlint.knowledge.technology import Setting, Technology, VersionRange
 
 REPLICATION_KEY = "default.replication.factor"
 IN_SYNC_KEY = "min.insync.replicas"
@@ -62,8 +60,6 @@ def waits_for_in_sync(component: Component, analyses: HasKnowledge) -> bool:
 
 def runs_version(component: Component, versions: str) -> bool | None:
     """Return whether the component's version is in a range such as `>=3.7`, or None if it is too imprecise."""
-    from archlint.knowledge.technology import VersionRange
-
     _, _, version = (technology_of(component) or "").partition("@")
     return VersionRange(versions).admits(version or None)
 
@@ -100,8 +96,6 @@ def default(component: Component, key: str, analyses: HasKnowledge) -> Known[Any
     technology = _technology(component, analyses)
     if technology is None:
         return Unknown(key)
-    from archlint.knowledge.technology import Setting
-
     running_as = running(component)
     mode, version = (None, None) if running_as is None else (running_as.mode, running_as.version)
     declared_setup = technology.completed(Setting(mode, version, tier_in(component, technology)))

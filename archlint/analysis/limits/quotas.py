@@ -10,8 +10,8 @@ from typing import Any, Protocol
 from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.values import Known, Unknown
 from archlint.common.records import NamedTuple
-from archlint.system.elements import Call, Element, External, stated
 from archlint.common.time_units import DAY, HOUR, MINUTE, MONTH, WEEK, YEAR
+from archlint.system.elements import Call, Element, External, stated
 
 _RATE_UNIT = re.compile(r"/\s*([a-zA-Z]+)\s*$")
 _PERIODS: Mapping[str, tuple[str, float]] = {

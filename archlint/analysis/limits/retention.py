@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING
 
 from archlint.analysis.limits.partitioned_logs import SettingValue, setting
 from archlint.analysis.settings.configuration import time
-
-if TYPE_CHECKING:
-    from archlint.analysis.settings.protocols import HasSettings
-    from archlint.system.elements import Topic
+lazy from archlint.analysis.settings.protocols import HasSettings
+lazy from archlint.system.elements import Topic
 
 LOCAL: Mapping[str, float] = {"local.retention.ms": 1e-3, "log.local.retention.ms": 1e-3}
 """Settings for what stays on the disks of the brokers, the stronger first, each with its unit in seconds."""

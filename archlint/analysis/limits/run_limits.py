@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import may_have_limits
 from archlint.common.records import NamedTuple
 from archlint.system.elements import Component
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.comparison import Measures
+lazy from archlint.analysis.limits.comparison import Measures
 
 
 class RunLimit(NamedTuple):

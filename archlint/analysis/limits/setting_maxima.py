@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.limits.stated_limits import Bound, limit_from_instance_memory
 from archlint.common.records import NamedTuple
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.figures import Subject
-    from archlint.knowledge.technology import Limit
-    from archlint.system.elements import Element
+lazy from archlint.analysis.limits.figures import Subject
+lazy from archlint.knowledge.technology import Limit
+lazy from archlint.system.elements import Element
 
 
 class Maximum(NamedTuple):

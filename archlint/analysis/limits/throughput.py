@@ -22,9 +22,12 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.technology import receivers
 from archlint.analysis.values import Known
-from archlint.knowledge.measures import MEASURES
 from archlint.common.records import replace
+from archlint.knowledge.measures import MEASURES
 from archlint.system.elements import Broker, Component, Consume, Topic, stated
+lazy from archlint.analysis.limits.ceilings import LOAD
+lazy from archlint.analysis.load.locks import declared_rate, rate_of_holders
+lazy from archlint.analysis.load.scaling import capacity_with_contention
 
 _OF_CONNECTIONS_AND_POLLS = ("connection_rate", "partition_read_calls")
 """Rates that don't follow the number of requests or messages."""
@@ -136,8 +139,6 @@ def _partition_limits(component: Component, load: Load) -> Iterator[ThroughputLi
 def _lock_limits(component: Component, load: Load) -> Iterator[ThroughputLimit]:
     """Yield the locks that follow the component's load: that of their holders, or otherwise their store's writes."""
     for lock in component.system.locks.values():
-        from archlint.analysis.load.locks import declared_rate, rate_of_holders
-
         spec = lock.spec
         users = [part for name in spec.holders or [spec.store or ""] if (part := lock.system.components.get(name))]
         access = "total" if spec.holders else "writes"
@@ -153,14 +154,10 @@ def _lock_limits(component: Component, load: Load) -> Iterator[ThroughputLimit]:
 def _declared_ceilings(component: Component) -> Iterator[ThroughputLimit]:
     """Yield the `ceilings` that grow linearly with load, and the rate that contention leaves of the replicas."""
     for ceiling in stated(component.spec, "ceilings") or ():
-        from archlint.analysis.limits.ceilings import LOAD
-
         if (ceiling.grows_with or "").lower() in LOAD and ceiling.use and ceiling.at and ceiling.scale != "quadratic":
             yield ThroughputLimit("ceilings", {(component, "total"): quotient(ceiling.use / ceiling.at, ceiling.max)})
     if not any(stated(component.spec, field) for field in CONTENTION_FIELDS):
         return
-    from archlint.analysis.load.scaling import capacity_with_contention
-
     most = greatest(component)
     if isinstance(most, Known) and (rate := capacity_with_contention(component, most.value)):
         yield ThroughputLimit("", {(component, "total"): 1 / rate})

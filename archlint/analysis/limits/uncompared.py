@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.limits.figures import Figure
 from archlint.analysis.limits.growth import WITH_LOAD
 from archlint.analysis.settings.configuration import named_setting
 from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Datastore, External, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.comparison import Measures
+lazy from archlint.analysis.limits.comparison import Measures
 
 ESTIMATES = (
     "iops", "provisioned_iops", "max_capacity", "processing_units", "provisioned_throughput_in_mibps",

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.analysis.load.instances import greatest, rate_of_one, scale
 from archlint.analysis.load.rates.offered_load import Load
@@ -13,9 +12,7 @@ from archlint.analysis.technology import behaves, platforms_of, running
 from archlint.analysis.values import Known, Unknown
 from archlint.common.records import dataclass, field
 from archlint.system.elements import Call, Component, Consume, Topic, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.catalogue import Catalogue
 
 
 @dataclass(frozen=True, slots=True)

@@ -28,9 +28,9 @@ from archlint.analysis.settings.meanings import counts_for, switch_for
 from archlint.analysis.technology import behaves, is_home_made, is_log, mode_of
 from archlint.analysis.timing.usual_times import Batch, time_in_calls, usual_time
 from archlint.analysis.values import Derived, Known, Unknown, combine
-from archlint.manifest.units import format_quantity
 from archlint.common.phrases import counted
 from archlint.common.records import NamedTuple, dataclass, replace
+from archlint.manifest.units import format_quantity
 from archlint.system.elements import Component, Consume, Topic, stated
 
 MOST_RUNS_PER_SHARD = 10

@@ -8,8 +8,8 @@ from typing import Literal
 
 from archlint.common.name_words import words_of_name
 from archlint.common.records import NamedTuple
-from archlint.system.elements import NONE, stated
 from archlint.common.time_units import DAY, HOUR, MINUTE, WEEK
+from archlint.system.elements import NONE, stated
 
 PartKind = Literal["id", "category", "sequence", "period", "salt"]
 

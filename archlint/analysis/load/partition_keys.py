@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from archlint.analysis.load.key_names import KeyPart, name_of_key, parts_of
 from archlint.analysis.load.plausibility import EffectiveValue, HottestShare, Split, believe, states_order
@@ -15,9 +15,8 @@ from archlint.analysis.settings.meanings import counts_for
 from archlint.analysis.technology import behaves, keeps_objects, known_technology, served_at
 from archlint.common.records import NamedTuple, dataclass
 from archlint.system.elements import Component, Datastore, present, stated
-
-if TYPE_CHECKING:
-    from archlint.manifest.models.common import PartitionKeySpec
+lazy from archlint.analysis.formulas.skew import hottest_share
+lazy from archlint.manifest.models.common import PartitionKeySpec
 
 OWN_KEY = "partition_key"
 
@@ -224,8 +223,6 @@ def hottest_share_of(key_spec: PartitionKeySpec | None) -> EffectiveValue | None
     exponent = stated(key_spec, "zipf")
     by_zipf = None
     if exponent is not None and (values or exponent >= _STEEP_ZIPF):
-        from archlint.analysis.formulas.skew import hottest_share
-
         by_zipf = hottest_share(values or _MANY_VALUES, exponent)
     if share is None:
         return None if by_zipf is None else EffectiveValue(by_zipf)

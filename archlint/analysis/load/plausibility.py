@@ -11,8 +11,8 @@ import math
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.protections import ceilings as gaps
 from archlint.analysis.protections.model import Shortfall
-from archlint.manifest.units import format_duration, format_quantity
 from archlint.common.records import NamedTuple
+from archlint.manifest.units import format_duration, format_quantity
 from archlint.system.elements import stated
 
 ROUNDING = 0.9

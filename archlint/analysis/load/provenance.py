@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from archlint.analysis.memo import once
+from archlint.common.phrases import listed
 from archlint.manifest.text.short_forms import COMPONENTS
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.common.phrases import listed
 from archlint.system.elements import Element, Path, System
-
-if TYPE_CHECKING:
-    from archlint.manifest.origins import ValueOrigin
+lazy from archlint.manifest.origins import ValueOrigin, origins_of
 
 _OF_OBJECTIVES = frozenset(("changes", "operations", "own", "sla", "measured", "failover", "latency"))
 """The fields and sections from which the expected availability and latency of a flow follow."""
@@ -60,6 +57,4 @@ def _short_name(path: Path) -> str:
 
 @once
 def _origins(system: System) -> dict[Path, ValueOrigin]:
-    from archlint.manifest.origins import origins_of
-
     return origins_of(system.document)

@@ -12,9 +12,9 @@ from archlint.analysis.no_effect.fact import FactWithoutEffect
 from archlint.analysis.requests.units import units_of
 from archlint.analysis.technology import known_technology, stays_open
 from archlint.analysis.values import Unknown
+from archlint.common.time_units import DAY
 from archlint.system.elements import NONE, Broker, Call, Client, Component, Job, Network, Send, System, stated
 from archlint.system.schedules import read_schedule
-from archlint.common.time_units import DAY
 
 MIN_ARRIVING_SHARE = 0.8
 """A declared rate counts as arriving where at least this share of it does."""

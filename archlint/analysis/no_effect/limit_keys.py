@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from math import isclose
-from typing import TYPE_CHECKING
 
 from archlint.analysis.no_effect.model import KEEP_ONE, NoEffect
 from archlint.analysis.no_effect.written import is_handwritten
@@ -19,9 +18,9 @@ from archlint.analysis.technology import (
 )
 from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Component, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.technology import Limit, Technology
+lazy from archlint.analysis.limits.stated_limits import DIMENSIONS, configured
+lazy from archlint.knowledge.measures import UNITS
+lazy from archlint.knowledge.technology import Limit, Technology
 
 IDS_SHOWN = 8
 
@@ -97,9 +96,6 @@ def _why_unknown(component: Component, technology: Technology | None, value: flo
 
 
 def _has_unit_of(limit: Limit, value: float) -> bool:
-    from archlint.analysis.limits.stated_limits import DIMENSIONS
-    from archlint.knowledge.measures import UNITS
-
     limit_dimension = DIMENSIONS.get(UNITS[limit.unit].dimension)
     # A parsed quantity is a float with a `dimension`, such as bytes. A plain number has none.
     value_dimension = getattr(value, "dimension", "amount")
@@ -110,8 +106,6 @@ def _overridden_by(
     component: Component, technology: Technology, key: str, limit: Limit, amount: float
 ) -> Iterator[NoEffect]:
     """Yield the field and the setting that have no effect because `limits.<key>` sets a different `amount`."""
-    from archlint.analysis.limits.stated_limits import configured
-
     because = f"`limits.{key}` overrides it with a different value"
     field = _field_for_limit(technology, limit)
     value = None if field is None else stated(component.as_written, field)

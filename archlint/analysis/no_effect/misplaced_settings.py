@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.no_effect.model import NoEffect
 from archlint.analysis.no_effect.written import is_handwritten
@@ -13,9 +12,8 @@ from archlint.analysis.technology import is_home_made, known_technology
 from archlint.knowledge.keys import plain
 from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Broker, Cache, Component, Datastore, External, Network, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.technology import Limit
+lazy from archlint.knowledge.synonyms import synonyms
+lazy from archlint.knowledge.technology import Limit
 
 READ_BY_NAME = frozenset(
     (
@@ -84,8 +82,6 @@ def _is_own_limit(component: Component, key: str) -> bool:
 
 def _field_named(component: Component, key: str, value: str) -> str | None:
     """Return the manifest field that matches the setting's key, directly or as another tool's synonym, or None."""
-    from archlint.knowledge.synonyms import synonyms
-
     if key.isidentifier() and key.islower() and not key.startswith("_") and hasattr(component.spec, key):
         return key
     section = str(component.path[-2])

@@ -5,21 +5,18 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from functools import cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.no_effect import arrivals, statements
 from archlint.analysis.no_effect.fact import FactWithoutEffect
 from archlint.analysis.no_effect.model import NoEffect
 from archlint.analysis.no_effect.written import is_handwritten, values_at
+from archlint.common.records import NamedTuple
 from archlint.knowledge.parsing import rows_of
 from archlint.manifest.field_paths import key_route
 from archlint.manifest.text.tree import value_at
-from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Element, Path, System
 from archlint.system.mentions import section_entries
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.analyses import Analyses
 
 CONDITIONS = {**statements.CONDITIONS, **arrivals.CONDITIONS}
 """By the name in a row. Each takes the fact, and the words in the brackets after that name."""

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.system.elements import Path, System
+lazy from archlint.manifest.origins import imported_from
 
 
 def values_at(value: object, steps: Path, path: Path = ()) -> Iterator[tuple[Path, object]]:
@@ -33,6 +34,4 @@ def is_handwritten(system: System, path: Path) -> bool:
     if document.layers is not None:
         # A live manifest is layered over imported (drafted) values. Once exported, it can't tell them apart.
         return not document.layers.is_exported and path not in document.layers.drafted
-    from archlint.manifest.origins import imported_from
-
     return imported_from(document, path) is None

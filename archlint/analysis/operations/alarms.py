@@ -4,18 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.memo import once
+from archlint.common.records import dataclass
 from archlint.fix import Remedy, manual_step
 from archlint.knowledge.parsing import rows_of
 from archlint.manifest.field_paths import key_route
-from archlint.common.records import dataclass
 from archlint.system.elements import Component, Element, System, stated
 from archlint.system.sections import AlarmEntry
-
-if TYPE_CHECKING:
-    from archlint.manifest.models.operations import AlarmSpec
+lazy from archlint.manifest.models.operations import AlarmSpec
 
 FEWEST_BYTES = 1e6
 """A threshold below one megabyte is a mistake: it was meant as megabytes, gigabytes or percent."""

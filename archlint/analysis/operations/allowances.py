@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from archlint.analysis.availability.downtime import Budget
 from archlint.common.records import dataclass
-from archlint.system.elements import Flow
 from archlint.common.time_units import THIRTY_DAYS
+from archlint.system.elements import Flow
 
 
 @dataclass(frozen=True, slots=True)

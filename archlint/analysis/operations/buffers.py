@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.limits.disks import disk_of, is_enlarged
 from archlint.analysis.limits.partitioned_logs import setting
@@ -16,10 +15,8 @@ from archlint.analysis.technology import behaves, does, runs
 from archlint.analysis.values import Derived, Known, Unknown
 from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Datastore, Publish, Send, System, Topic, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.load.rates.offered_load import Load
-    from archlint.analysis.settings.protocols import HasSettings
+lazy from archlint.analysis.load.rates.offered_load import Load
+lazy from archlint.analysis.settings.protocols import HasSettings
 
 
 @dataclass(frozen=True, slots=True)

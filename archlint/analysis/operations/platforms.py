@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Literal, TypeAlias
+from typing import Literal, TypeAlias
 
 from archlint.analysis.machines import can_stop_a_node, has_nodes, is_managed, machines_of
 from archlint.analysis.orchestration import is_platform, is_scheduled, named_platform
 from archlint.analysis.technology import is_home_made
 from archlint.knowledge.parsing import rows_of
 from archlint.system.elements import NONE, Component, Job, Network, Service, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.knowledge.technology import Need
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.technology import Need
 
 Platform: TypeAlias = str
 """A name in the first column of `platforms.tsv`, which also explains the traits."""

@@ -12,8 +12,8 @@ from archlint.analysis.replication.rotation import removing_probes as removing_p
 from archlint.analysis.settings.meanings import seconds_in, settings_for
 from archlint.analysis.values import Known, Unknown
 from archlint.common.records import dataclass
-from archlint.system.elements import Component, stated
 from archlint.common.time_units import MONTH
+from archlint.system.elements import Component, stated
 
 INTERVAL, FAILURES, TIMEOUT = 10.0, 3, 1.0
 """What Kubernetes does where a probe states nothing: every 10s, three failures in a row, 1s each."""

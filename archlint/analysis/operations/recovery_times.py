@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.availability.survival import REACH
 from archlint.analysis.load.instances import zones
@@ -14,9 +14,7 @@ from archlint.analysis.replication.recovery import WITHIN_REGION, restore_time
 from archlint.analysis.technology import behaves, does
 from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, Datastore, External, Network, System, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.geography.gravity import Geography
+lazy from archlint.analysis.geography.gravity import Geography
 
 FAR = ("region", "provider", "account")
 """Losses after which users need the address of another place."""

@@ -6,7 +6,6 @@ A change can reach all alternatives of a call.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.availability.changes import reaches
 from archlint.analysis.memo import once
@@ -15,9 +14,7 @@ from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.requests.started_work import work_started_by
 from archlint.analysis.requests.units import restriction_of
 from archlint.system.elements import Client, Component, Consume, Flow, System, stated
-
-if TYPE_CHECKING:
-    from archlint.manifest.models.changes import ChangeSpec
+lazy from archlint.manifest.models.changes import ChangeSpec
 
 
 def takes(spec: ChangeSpec, system: System, one: Component) -> bool:

@@ -4,14 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.technology import known_technology
 from archlint.system.elements import Component, Element
-
-if TYPE_CHECKING:
-    from archlint.knowledge.technology import Need
+lazy from archlint.knowledge.technology import Need
 
 _NEEDS: Mapping[str, Need] = {
     "nodes": "nodes",

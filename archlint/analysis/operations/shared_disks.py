@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.limits.partitioned_logs import is_compacted
 from archlint.analysis.limits.retention import retention_of
 from archlint.analysis.operations.buffers import length_of
@@ -12,9 +10,7 @@ from archlint.analysis.settings.meanings import bytes_in, setting_for
 from archlint.analysis.values import Known, Unknown
 from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, Topic, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.settings.protocols import HasSettings
+lazy from archlint.analysis.settings.protocols import HasSettings
 
 UNLIMITED = "unlimited"
 _WORDS_FOR_SPACE = ("disk", "space", "storage", "volume", "quota", "bytes")

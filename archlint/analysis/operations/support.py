@@ -6,10 +6,10 @@ import datetime
 import re
 from functools import cache
 
+from archlint.common.records import dataclass
 from archlint.knowledge.dates import date_of
 from archlint.knowledge.generated.known_names import NAMES
 from archlint.knowledge.parsing import rows_of
-from archlint.common.records import dataclass
 
 Release = tuple[int, ...]
 _TABLES = ("support.tsv", "support_by_hand.tsv")

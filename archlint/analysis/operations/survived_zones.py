@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.orchestration import spreads_over_zones
-
-if TYPE_CHECKING:
-    from archlint.analysis.availability.cuts import SingleFailures
-    from archlint.system.elements import Flow
+lazy from archlint.analysis.availability.cuts import SingleFailures
+lazy from archlint.system.elements import Flow
 
 
 def survived_zones(flow: Flow, failures: SingleFailures, kind: str = "zone") -> list[str]:

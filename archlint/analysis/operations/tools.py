@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.memo import once
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.requests.paths import Entry
 from archlint.system.elements import NONE, Client, Component, System, is_stated, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.availability.cuts import SingleFailures
+lazy from archlint.analysis.availability.cuts import SingleFailures
 
 
 @once

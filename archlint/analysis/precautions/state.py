@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 import re
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from archlint.analysis.machines import is_managed
 from archlint.analysis.memo import once
@@ -17,10 +16,8 @@ from archlint.knowledge.behaviours import BEHAVIOURS
 from archlint.knowledge.conditions import Setting
 from archlint.manifest.units import UnitError, parse_quantity
 from archlint.system.elements import NONE, Call, Component, Consume, Element, Network, Outside, Publish, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.technology import Default, Technology
-    from archlint.manifest.text.problems import Path
+lazy from archlint.knowledge.technology import Default, Technology
+lazy from archlint.manifest.text.problems import Path
 
 SETTINGS = "settings."
 _SINGLE_NODE_VALUES = {"mode": "standalone", "replication.mode": NONE, "replication.factor": 1, "replication_factor": 1}

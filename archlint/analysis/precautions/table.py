@@ -7,10 +7,10 @@ from collections.abc import Callable
 from functools import cache
 from typing import cast
 
+from archlint.common.records import NamedTuple
 from archlint.fix import UNSPECIFIED, Harm, Precaution
 from archlint.knowledge.parsing import rows_of
 from archlint.manifest.field_paths import first_key
-from archlint.common.records import NamedTuple
 
 ANY = "*"
 UNSET = "unset"

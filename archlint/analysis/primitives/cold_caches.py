@@ -24,6 +24,7 @@ from archlint.analysis.usage.capacities import limit_shares, rate_of
 from archlint.analysis.values import Known, Unknown
 from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Cache, Component, Datastore, External, Service, stated
+lazy from archlint.analysis.primitives.forwarding import only_call
 
 FLUSH = "a full flush"
 ZONE_LOSS = "losing a zone"
@@ -128,8 +129,6 @@ def serving_misses(cache: Cache, reads: Known[float] | Unknown, capacity: Capaci
 
 def _store_exposed_behind(service: Service, reads: Known[float] | Unknown, capacity: Capacity) -> Datastore | None:
     """Return the datastore to which the service passes all `reads` unthrottled, if it has a known read capacity."""
-    from archlint.analysis.primitives.forwarding import only_call
-
     call = only_call(service, "read")
     service_limit = read_limit(service, capacity)
     store = call and call.target and _holder_of_read_capacity(call.target)

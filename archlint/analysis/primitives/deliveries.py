@@ -5,16 +5,14 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.settings.configuration import Setting
 from archlint.analysis.settings.meanings import seconds_in, settings_for
 from archlint.analysis.technology import behaves, is_log, is_table_queue, known_technology, running
 from archlint.system.elements import Consume, Topic
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.comparison import Measures
-    from archlint.knowledge.keys import Meaning
+lazy from archlint.analysis.limits.comparison import Measures
+lazy from archlint.knowledge import conditions
+lazy from archlint.knowledge.keys import Meaning
 
 
 def deliveries_of(consume: Consume) -> float | None:
@@ -97,8 +95,6 @@ def usual_deliveries(consume: Consume, measures: Measures) -> float | None:
     technology = None if running_as is None else known_technology(consume.topic)
     if running_as is None or technology is None:
         return usual(consume, "max_deliveries", measures)
-    from archlint.knowledge import conditions
-
     # This kind of queue counts deliveries, so look up its limit for the broker's mode and version.
     keys = {key.key for key in technology.settings if key.means == "deliveries"}
     defaults = technology.defaults_in(conditions.Setting(running_as.mode, running_as.version))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.memo import first_system_of, once
 from archlint.analysis.primitives.commits import (
@@ -42,9 +41,7 @@ from archlint.analysis.requests.kinds import calls_up_to, consumes_causing, foll
 from archlint.analysis.technology import behaves
 from archlint.system.elements import NONE, Call, Caller, Consume, Job, Publish, Service, System, stated, works
 from archlint.system.naming import name_targets
-
-if TYPE_CHECKING:
-    from archlint.manifest.models.common import IdempotencySpec
+lazy from archlint.manifest.models.common import IdempotencySpec
 
 REPEATABLE = ("natural", "compare-and-set")
 """The values of `idempotency` that need no key."""

@@ -28,6 +28,9 @@ from archlint.analysis.technology import behaves, behind_pooler, reached_by, run
 from archlint.analysis.values import Unknown
 from archlint.system.elements import Cache, Call, Component, Datastore, External, Lock, Publish, Service, stated
 from archlint.system.naming import name_targets
+lazy from archlint.analysis.availability.lost_writes import has_failover, losses_without_a_current_copy
+lazy from archlint.analysis.geography.gravity import Geography
+lazy from archlint.analysis.replication.consistency_levels import level_of, stated_levels
 
 _USUAL_LOSSES = frozenset({"instance", "host", "zone"})
 """A failover to another region is a disaster, for which a team has accepted the loss of its last writes."""
@@ -127,8 +130,6 @@ def _quorums_miss(store: Datastore | Cache) -> bool:
     copies = replication_factor(store)
     if not isinstance(store, Datastore) or not copies or not behaves(store, "writes-on-every-node"):
         return False
-    from archlint.analysis.replication.consistency_levels import level_of, stated_levels
-
     try:
         levels = stated_levels(store, analyses=None)
     except Unknown:
@@ -154,9 +155,6 @@ def _is_stated_in_memory(store: Datastore | Cache) -> bool | None:
 
 def _usual_failover_loses_writes(store: Datastore | Cache) -> bool:
     """Return whether a failover after losing an instance, host or zone is known to lose acknowledged writes."""
-    from archlint.analysis.availability.lost_writes import has_failover, losses_without_a_current_copy
-    from archlint.analysis.geography.gravity import Geography
-
     if not has_failover(store):
         return False
     losses = losses_without_a_current_copy(store, Geography(store.system.workspace))

@@ -10,6 +10,8 @@ from archlint.analysis.limits.retention import retention_of
 from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.technology import behaves, mode_of, runs
 from archlint.system.elements import NONE, Consume, Topic
+lazy from archlint.analysis.primitives.deliveries import deliveries_of, lease_of
+lazy from archlint.analysis.timing.retries import time_of_deliveries
 
 
 def forgets_consumed_messages(topic: Topic) -> bool:
@@ -55,9 +57,6 @@ def _technology_default(topic: Topic, field: str, measures: Others) -> float | N
 
 def least_redelivery(consume: Consume, measures: Others) -> float:
     """Return a lower bound on the seconds over which a message can be delivered again, redrives included."""
-    from archlint.analysis.primitives.deliveries import deliveries_of, lease_of
-    from archlint.analysis.timing.retries import time_of_deliveries
-
     topic = consume.topic
     if topic is None or topic.spec.delivery == "at-most-once":
         return 0.0

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from archlint.analysis.machines import is_managed
 from archlint.analysis.technology import mode_of, runs
-from archlint.knowledge.parsing import rows_of
 from archlint.common.records import dataclass
+from archlint.knowledge.parsing import rows_of
 from archlint.system.elements import Component
 
 

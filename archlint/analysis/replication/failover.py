@@ -9,6 +9,7 @@ from archlint.analysis.settings.switches import disabled_failover, may_be_switch
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known
 from archlint.system.elements import NONE, Component, stated, works
+lazy from archlint.analysis.geography.gravity import Geography
 
 _BEYOND_REGION = ("region", "provider", "account")
 
@@ -92,6 +93,4 @@ def fails_over_within_region(component: Component, lost: str) -> bool:
 
 
 def _count_regions(component: Component) -> int:
-    from archlint.analysis.geography.gravity import Geography  # few stores have two failovers
-
     return len(Geography(component.system.workspace).regions(component))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.quorums import majority
 from archlint.analysis.modes import word_in
@@ -16,12 +15,10 @@ from archlint.analysis.technology import (
     slug_of,
 )
 from archlint.analysis.values import Known, Unknown
-from archlint.knowledge.catalogue import Catalogue
 from archlint.common.records import dataclass
+from archlint.knowledge.catalogue import Catalogue
 from archlint.system.elements import NONE, Component, Topic, present, stated
-
-if TYPE_CHECKING:
-    from archlint.manifest.models.components.storage import MemberSpec
+lazy from archlint.manifest.models.components.storage import MemberSpec
 
 
 @dataclass(frozen=True, slots=True)

@@ -40,6 +40,7 @@ from archlint.analysis.timing.proxies import has_standby
 from archlint.analysis.values import Known, Unknown
 from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Broker, Component, Network, Service, Topic, stated
+lazy from archlint.analysis.replication.proxy_nodes import is_reached_at_one_node
 
 COPIES_OF_A_QUORUM_QUEUE = 3
 """RabbitMQ's default of `x-quorum-initial-group-size`."""
@@ -107,8 +108,6 @@ def keeps_traffic_at_lost_node(component: Component) -> bool:
     """Return whether the component is a proxy with `failover: none`, and nothing else moves traffic to another node."""
     if not isinstance(component, Network) or component.spec.failover != NONE:
         return False
-    from archlint.analysis.replication.proxy_nodes import is_reached_at_one_node
-
     return is_reached_at_one_node(component)
 
 

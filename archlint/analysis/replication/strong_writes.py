@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.tail import share_quantile
 from archlint.analysis.formulas.thresholds import exceeds
@@ -16,9 +15,7 @@ from archlint.analysis.technology import served_at
 from archlint.analysis.values import Known, Unknown
 from archlint.common.records import dataclass
 from archlint.system.elements import Call, Datastore, given, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.timing.critical_path import Path
+lazy from archlint.analysis.timing.critical_path import Path
 
 _TimeLimit = tuple[float, str, str, float]
 """The `limit`, `limited_by`, `quantile` and `in_a_row` fields of a `StrongWrite`."""

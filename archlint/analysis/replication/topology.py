@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from enum import Enum
-from typing import TYPE_CHECKING
 
 from archlint.analysis.machines import has_nodes, is_managed
 from archlint.analysis.memo import once
 from archlint.analysis.technology import behaves, states_technology
 from archlint.system.elements import Component, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.behaviours import BehaviourName
+lazy from archlint.knowledge.behaviours import BehaviourName
 
 
 class Topology(Enum):

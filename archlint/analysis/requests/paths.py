@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
 
 from archlint.analysis.memo import once
 from archlint.analysis.requests.covers import (
@@ -35,9 +35,7 @@ from archlint.system.elements import (
     Service,
     System,
 )
-
-if TYPE_CHECKING:
-    from archlint.manifest.models.common import StandInSpec
+lazy from archlint.manifest.models.common import StandInSpec
 
 Entry: TypeAlias = Flow | Component
 """A flow, or a component where requests enter a system that has no SLO."""

@@ -16,8 +16,8 @@ from archlint.analysis.formulas.closures.bits import Bits, chosen
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.memo import first_system_of
 from archlint.analysis.requests.links import Link, RequestLinks, links_from
-from archlint.manifest.absent import present
 from archlint.common.records import NamedTuple
+from archlint.manifest.absent import present
 from archlint.system.elements import (
     Cache,
     Call,

@@ -6,8 +6,8 @@ import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
 
-from archlint.manifest.field_paths import key_route
 from archlint.common.records import NamedTuple
+from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Element
 
 Value = str | int | float | bool

@@ -5,15 +5,15 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.settings.configuration import Setting, flag, size, time
 from archlint.analysis.technology import known_technology, running
-from archlint.system.elements import stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.keys import Key, Meaning
-    from archlint.system.elements import Component
+from archlint.system.elements import Component, stated
+lazy from archlint.analysis.settings.stated_settings import StatedSettings, with_options
+lazy from archlint.knowledge import conditions
+lazy from archlint.knowledge.generated.known_settings import KEYS
+lazy from archlint.knowledge.keys import Key, Meaning, plain, spellings
+lazy from archlint.knowledge.measures import UNITS
 
 
 def settings_for(meaning: Meaning, owner: Component, of: Component | None = None) -> Iterator[Setting]:
@@ -38,17 +38,12 @@ def settings_for(meaning: Meaning, owner: Component, of: Component | None = None
 @cache
 def _keys_of_all(meaning: Meaning, *, with_names: bool) -> tuple[Key, ...]:
     """Return the keys with this meaning in all technologies, with or without their other names."""
-    from archlint.knowledge.generated.known_settings import KEYS
-    from archlint.knowledge.keys import Key
-
     keys = tuple(Key(*row) for row in KEYS[meaning])
     return keys if with_names else tuple(key._replace(names=()) for key in keys)
 
 
 def is_name_for(meaning: Meaning, name: str) -> bool:
     """Return whether any technology has a setting with this meaning and name."""
-    from archlint.knowledge.keys import plain
-
     keys = _keys_of_all(meaning, with_names=True)
     return any(plain(name) == plain(known) for key in keys for known in (key.key, *key.names))
 
@@ -81,8 +76,6 @@ def bytes_in(setting: Setting | None) -> float | None:
 
 def unit_factor(setting: Setting) -> float:
     """Return how many seconds or bytes a value of 1 means for the setting."""
-    from archlint.knowledge.measures import UNITS
-
     return UNITS[setting.unit].factor if setting.unit else 1.0
 
 
@@ -93,17 +86,14 @@ def _matching_settings(
 
     With `nested`, a name also matches if it only ends in the key.
     """
-    from archlint.analysis.settings.stated_settings import with_options
-    from archlint.knowledge.keys import plain
-
     candidates = [
         (name, _possible_keys(option, tuple(variables), nested=nested), value)
         for name, option, value in (with_options(stated(owner.spec, "settings")) if keys else ())
     ]
     for key in keys:
         key_names = {plain(name) for name in (key.key, *key.names)}
-        for name, spellings, value in candidates:
-            if not key_names & spellings:
+        for name, names, value in candidates:
+            if not key_names & names:
                 continue
             if key.when is None:
                 yield Setting(name, value, key.unit)
@@ -116,8 +106,6 @@ def _matching_settings(
 @lru_cache(maxsize=4096)
 def _possible_keys(name: str, variables: tuple[str, ...], *, nested: bool) -> frozenset[str]:
     """Return the normalised keys that a setting's name may mean. Cached, because components share most names."""
-    from archlint.knowledge.keys import plain, spellings
-
     endings = _endings(name) if nested else ()
     return frozenset((*spellings(name, variables), *map(plain, endings)))
 
@@ -137,9 +125,6 @@ def defaults_of(component: Component) -> dict[str, float | str | bool]:
     software = running(component)
     if technology is None or software is None:
         return {}
-    from archlint.analysis.settings.stated_settings import StatedSettings
-    from archlint.knowledge import conditions
-
     settings = StatedSettings()
     defaults = technology.defaults_in(conditions.Setting(software.mode, software.version))
     unchanged = (default for default in defaults if settings.find(component, technology, default.key) is None)

@@ -7,17 +7,14 @@ Technologies have many keys that the catalogue does not, and some are close to a
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import catalogue_of, known_technology, platforms_of, served_at, technology_of
-from archlint.knowledge.generated.known_settings import KEYS
-from archlint.knowledge.keys import plain, spellings
 from archlint.common.name_words import words_of_name
 from archlint.common.phrases import common_prefix_length
+from archlint.knowledge.generated.known_settings import KEYS
+from archlint.knowledge.keys import plain, spellings
 from archlint.system.elements import Cache, Component, Datastore, Job, Topic
-
-if TYPE_CHECKING:
-    from archlint.knowledge.technology import Technology
+lazy from archlint.knowledge.technology import Technology
 
 MIN_KEY_LENGTH = 7
 """In a key with fewer letters than this, one changed letter makes another word."""

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
-if TYPE_CHECKING:
-    from archlint.analysis.settings.configuration import Setting
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.system.elements import Component, Element
+lazy from archlint.analysis.settings.configuration import Setting
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.system.elements import Component, Element
 
 
 class HasKnowledge(Protocol):

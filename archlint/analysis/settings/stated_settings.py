@@ -5,13 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 from itertools import pairwise
-from typing import TYPE_CHECKING
 
 from archlint.analysis.settings.configuration import Setting, Value
-
-if TYPE_CHECKING:
-    from archlint.knowledge.technology import Technology
-    from archlint.system.elements import Element
+lazy from archlint.knowledge.keys import plain, spellings
+lazy from archlint.knowledge.technology import Technology, index_keys
+lazy from archlint.system.elements import Element
 
 _OPTIONS = r"(?:^|\s)(?:-c\s*|--|-D)([A-Za-z][\w.-]*)=(\S+)"
 """Settings inside a setting, as in `PGOPTIONS: -c lock_timeout=5s` or `JAVA_OPTS: -Dkey=value`."""
@@ -45,16 +43,11 @@ class StatedSettings:
         settings = self.of(owner, technology)
         if not settings:
             return None
-        from archlint.knowledge.keys import plain
-
         return next((settings[name] for key in keys for name in (key, plain(key)) if name in settings), None)
 
 
 def _index_settings(stated: Mapping[str, Value], technology: Technology) -> Mapping[str, Setting]:
     """Return the declared settings under every key and spelling that they may mean."""
-    from archlint.knowledge.keys import spellings
-    from archlint.knowledge.technology import index_keys
-
     catalogue_keys = index_keys(technology)
     # A setting under its own key wins over one under another name.
     by_key = {name: Setting(name, value) for name, value in stated.items()}

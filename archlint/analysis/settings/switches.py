@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.memo import once
 from archlint.analysis.settings.configuration import Setting, has_value
 from archlint.analysis.technology import catalogue_of, known_technology, managed_runner, mode_of, running
+from archlint.common.records import NamedTuple
 from archlint.fix import Fix, manual_step, quoted_edit
 from archlint.knowledge.conditions import Setting as Deployment
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Broker, Cache, Component, Datastore, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.technology import Safeguard, Switch, Technology
+lazy from archlint.analysis.settings.stated_settings import StatedSettings
+lazy from archlint.knowledge.generated.known_settings import SWITCHES
+lazy from archlint.knowledge.keys import plain
+lazy from archlint.knowledge.technology import Safeguard, Switch, Technology
 
 
 class SwitchSetting(NamedTuple):
@@ -102,8 +101,6 @@ def _switch_settings(component: Component, safeguard: Safeguard) -> list[SwitchS
 def _settings_of(technology: Technology | None, component: Component, safeguard: Safeguard) -> list[SwitchSetting]:
     if technology is None or not technology.switches:
         return []
-    from archlint.analysis.settings.stated_settings import StatedSettings  # few technologies have switches
-
     settings = StatedSettings()
     found: list[SwitchSetting] = []
     for switch in _switches(technology, component, safeguard):
@@ -123,9 +120,6 @@ def _technologies_with_its_keys(store: Component, safeguard: Safeguard) -> list[
     settings = getattr(store.spec, "settings", None)
     if not settings or not isinstance(store, Datastore | Cache | Broker):
         return []
-    from archlint.knowledge.generated.known_settings import SWITCHES
-    from archlint.knowledge.keys import plain
-
     slugs = dict.fromkeys(slug for key in settings for slug in SWITCHES.get(plain(key), ()))
     if not slugs or managed_runner(store) is not None:
         return []

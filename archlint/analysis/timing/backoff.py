@@ -9,9 +9,9 @@ from functools import partial
 
 from archlint.analysis.settings.configuration import Setting, flag, time
 from archlint.analysis.settings.stated_settings import StatedSettings
+from archlint.common.records import NamedTuple
 from archlint.knowledge.measures import UNITS
 from archlint.knowledge.technology import Backoff, Technology
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Caller, Component, Consume
 
 _GROWING_DELAYS = 1000

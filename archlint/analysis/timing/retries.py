@@ -25,6 +25,8 @@ from archlint.analysis.timing.retry_policy import (
 from archlint.analysis.values import Derived, Known, Unknown, combine, gather
 from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Consume, System, Topic, given
+lazy from archlint.analysis.timing.caller_deadlines import caller_deadlines
+lazy from archlint.analysis.timing.library_defaults import retry_schedule
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,8 +150,6 @@ class Retries:
 
     @cached_property
     def _caller_deadlines(self) -> dict[Component, Derived[float]]:
-        from archlint.analysis.timing.caller_deadlines import caller_deadlines
-
         return caller_deadlines(self.systems)
 
     @cached_property
@@ -278,8 +278,6 @@ def time_of_deliveries(consume: Consume, count: int, lease: float) -> float:
     delay = consume.spec.retry_delay
     if not delay:
         return count * lease
-    from archlint.analysis.timing.library_defaults import retry_schedule
-
     # The longest delay may be the last step of a known backoff, whose earlier steps are shorter.
     schedule = retry_schedule(consume.consumer, consume, count)
     return count * lease + ((count - 1) * delay if schedule is None else schedule.seconds_of(count))

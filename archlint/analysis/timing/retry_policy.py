@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import consumes_causing
@@ -15,9 +15,7 @@ from archlint.analysis.timing.balancers import attempts_through_balancers, balan
 from archlint.analysis.timing.proxies import default_wait, longest_wait
 from archlint.analysis.values import Derived, Known, Unknown, combine
 from archlint.system.elements import NONE, Call, Component, Send, Service, given, present, stated
-
-if TYPE_CHECKING:
-    from archlint.manifest.models.calls import RetriesSpec, RetryLayerSpec
+lazy from archlint.manifest.models.calls import RetriesSpec, RetryLayerSpec
 
 UNLIMITED = "unlimited"
 

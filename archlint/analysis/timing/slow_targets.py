@@ -29,6 +29,7 @@ from archlint.analysis.values import Derived, Known, Unknown, combine
 from archlint.common.records import NamedTuple, dataclass
 from archlint.system.elements import Call, Caller, Component, Consume, Service, stated
 from archlint.system.implied_calls import to_broker, to_fallbacks
+lazy from archlint.analysis.formulas.tail import NAMES, LatencyTerm, leaves, quantiles_of
 
 ONE_TRY: Known[float] = Known(1.0, "derived")
 """The attempts of a call that is not retried after a timeout."""
@@ -383,8 +384,6 @@ def _wait_of_call(call: Call, solved: Mapping[Call, Wait]) -> Wait:
 
 
 def _wait_for_target(call: Call, target: Component, solved: Mapping[Call, Wait]) -> Wait:
-    from archlint.analysis.formulas.tail import NAMES, LatencyTerm, leaves, quantiles_of
-
     limit = try_limit(call)
     timeout = limit.value if isinstance(limit, Known) else math.inf
     latency = quantiles_of(target).no_longer_than(timeout)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds, fewest, quotient
 from archlint.analysis.load.consumers import (
@@ -33,9 +32,7 @@ from archlint.analysis.usage.survivors import LARGEST_ZONE, ONE_INSTANCE, Instan
 from archlint.analysis.values import Known
 from archlint.common.records import replace
 from archlint.system.elements import Component, Consume, Service, given
-
-if TYPE_CHECKING:
-    from archlint.analysis.load.partitions.lanes import Lane
+lazy from archlint.analysis.load.partitions.lanes import Lane
 
 NOTABLE_KEY = 0.1
 """The part of an average partition's load from which one key counts as hot."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import at_least, at_most
 from archlint.analysis.load import instances
@@ -13,9 +12,7 @@ from archlint.analysis.usage.survivors import guests_of
 from archlint.analysis.values import Known
 from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Job, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.load.capacity import Capacity
+lazy from archlint.analysis.load.capacity import Capacity
 
 NODE_SIZES = {
     "memory": ("memory.limit", "scheduling.limits.memory", "scheduling.requests.memory"),

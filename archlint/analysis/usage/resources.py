@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.connections.callers import (
@@ -25,12 +24,12 @@ from archlint.analysis.usage.consumers import as_hot_partition, consumer_usage, 
 from archlint.analysis.usage.model import Growth, Usage, fullest
 from archlint.analysis.usage.survivors import Scenario, serving_instances
 from archlint.analysis.values import Known, lower_bound_sum
-from archlint.manifest.absent import present
 from archlint.common.records import NamedTuple, replace
+from archlint.manifest.absent import present
 from archlint.system.elements import Call, Component, Consume, Network, Service, given, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.timing.latency import Latencies
+lazy from archlint.analysis.load.connections.poolers import server_pools
+lazy from archlint.analysis.timing.latency import Latencies
+lazy from archlint.analysis.usage.connections import client_usage
 
 
 class Shortage(NamedTuple):
@@ -74,8 +73,6 @@ def after_loss(usage: Usage, load: Load, loss: Scenario) -> Usage:
     if isinstance(usage.element, Consume):
         return given(consumer_usage(usage.element, load, loss))
     if usage.resource == "connections":
-        from archlint.analysis.usage.connections import client_usage
-
         return client_usage(given(usage.element.component), usage.running, load, loss)
     return replace(usage, serving=serving_instances(given(usage.element.component), usage.running, loss))
 
@@ -161,9 +158,6 @@ def _throughput_usage(component: Component, load: Load, running: int, growth: Gr
 
 def _pooler_usages(pooler: Network, load: Load, nodes: int) -> Iterator[Usage]:
     """Yield the usage of a pooler's fullest pool of database connections, and of its client connections."""
-    from archlint.analysis.load.connections.poolers import server_pools
-    from archlint.analysis.usage.connections import client_usage
-
     pools = [(_connections_in_use_by(calls, load), size) for calls, size in server_pools(pooler)]
     if pools and isinstance(opened_by(pooler), int):
         demand, size = max(pools, key=lambda pool: pool[0] / pool[1])

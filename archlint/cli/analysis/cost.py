@@ -17,6 +17,10 @@ from archlint.cli.queries import (
 )
 from archlint.cli.reports import ReportingCommand, put_answer
 from archlint.common.records import replace
+lazy from archlint.queries.cost import cost, with_full_resources
+lazy from archlint.queries.headroom import headroom
+lazy from archlint.queries.severities import cost_severity
+lazy from archlint.report.analysis.cost_text import cost_text
 
 
 @click.command("cost", cls=ReportingCommand)
@@ -32,11 +36,6 @@ def command(context: click.Context, /, **_: Any) -> int:
     """
     request = request_of(context)
     workspace = open_workspace(context, request)
-    from archlint.queries.cost import cost, with_full_resources
-    from archlint.queries.headroom import headroom
-    from archlint.queries.severities import cost_severity
-    from archlint.report.analysis.cost_text import cost_text
-
     analyses = workspace.analyses
     limits = headroom(analyses, request, to=1.0)
     answer = with_full_resources(cost(analyses), analyses, limits)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
@@ -15,9 +14,14 @@ from archlint.engine import exit_codes
 from archlint.files.boundary import reject_link_out
 from archlint.files.errors import UsageError
 from archlint.files.shell import shell_words
-
-if TYPE_CHECKING:
-    from archlint.design.requirements import Requirements
+lazy from archlint.cli.overwrite_guard.marks import marked
+lazy from archlint.cli.overwrite_guard.own_files import write_manifest
+lazy from archlint.cli.settings import nearest, prices_of, technologies_of
+lazy from archlint.design.requirements import Requirements, requirements_of
+lazy from archlint.design.result import design
+lazy from archlint.engine.request import Request
+lazy from archlint.report.analysis.design_text import commented_manifest, design_text, manifest_with_conditions
+lazy from archlint.report.analysis.encoding import as_json
 
 
 @click.command("design")
@@ -47,14 +51,6 @@ def command(
     requirements and exits with 1.
     """
     stated_requirements = _read_requirements(requirements)
-    from archlint.cli.overwrite_guard.marks import marked
-    from archlint.cli.overwrite_guard.own_files import write_manifest
-    from archlint.cli.settings import nearest, prices_of, technologies_of
-    from archlint.design.result import design
-    from archlint.engine.request import Request
-    from archlint.report.analysis.design_text import commented_manifest, design_text, manifest_with_conditions
-    from archlint.report.analysis.encoding import as_json
-
     configuration = nearest()
     request = Request(
         today or datetime.date.today(),
@@ -79,8 +75,6 @@ def command(
 
 def _read_requirements(file: str) -> Requirements:
     """Return the requirements in a file. Raises UsageError with a line for each mistake."""
-    from archlint.design.requirements import requirements_of
-
     reject_link_out(file)
     requirements, document = requirements_of(Path(file).read_bytes(), file)
     if requirements is not None:

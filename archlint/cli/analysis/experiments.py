@@ -5,30 +5,34 @@ from __future__ import annotations
 import os
 from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
 from archlint.cli.output import show_notes, to_stderr
 from archlint.cli.queries import manifests_of, open_workspace, request_of
+from archlint.common.phrases import counted
+from archlint.common.records import replace
 from archlint.files.boundary import reject_link_out, root_of, why_outside
 from archlint.files.errors import UsageError
 from archlint.manifest.field_paths import parent_of
-from archlint.common.phrases import counted
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.loading import LoadedWorkspace
-    from archlint.engine.request import Request
-    from archlint.queries.experiments.results import ExperimentResult, ExperimentRun
-    from archlint.queries.obligations.answer import ObligationRow
+lazy from archlint.cli.editing.writing import save_edits
+lazy from archlint.cli.overwrite_guard.own_files import GeneratedFolder
+lazy from archlint.editing.experiment_results import recorded
+lazy from archlint.editing.lines import difference
+lazy from archlint.engine.loading import LoadedWorkspace, load_workspace
+lazy from archlint.engine.request import Request
+lazy from archlint.files.discovery import read_source
+lazy from archlint.manifest.loading import load
+lazy from archlint.manifest.text.decoding import encoding_of
+lazy from archlint.queries.experiments.folder import files
+lazy from archlint.queries.experiments.load_results import results_of_summary
+lazy from archlint.queries.experiments.results import ExperimentResult, ExperimentRun, results_of_journal
+lazy from archlint.queries.obligations.answer import ObligationRow, rows
+lazy from archlint.queries.obligations.claims import all_claims
 
 
 def write(path: str, answer: list[ObligationRow], workspace: LoadedWorkspace, force: bool) -> str:
     """Write the experiments to a folder, and return the line for the user. Edited experiments are not replaced."""
-    from archlint.cli.overwrite_guard.own_files import GeneratedFolder
-    from archlint.queries.experiments.folder import files
-
     folder = GeneratedFolder(path, "obligations", manifests_of(workspace), force)
     texts = files(answer, workspace.analyses)
     # Experiments are made to be adapted by hand.
@@ -42,11 +46,6 @@ def write(path: str, answer: list[ObligationRow], workspace: LoadedWorkspace, fo
 
 def record(files: tuple[str, ...], is_applied: bool, context: click.Context, say: Callable[[str], None]) -> None:
     """Read the results of experiments, show how each manifest would change, and write it if `is_applied`."""
-    from archlint.files.discovery import read_source
-    from archlint.manifest.text.decoding import encoding_of
-    from archlint.queries.experiments.load_results import results_of_summary
-    from archlint.queries.experiments.results import ExperimentRun, results_of_journal
-
     request = request_of(context)
     if request.stand_in is not None:
         raise UsageError("--record edits a manifest and can't be used with --from")
@@ -68,12 +67,6 @@ def _record_in_manifest(
     file: str, results: list[ExperimentResult], is_applied: bool, say: Callable[[str], None]
 ) -> None:
     """Show the diff that records these results in one manifest, and write it if `is_applied`."""
-    from archlint.cli.editing.writing import save_edits
-    from archlint.editing.experiment_results import recorded
-    from archlint.editing.lines import difference
-    from archlint.files.discovery import read_source
-    from archlint.manifest.loading import load
-
     reject_link_out(file)
     source = read_source(Path(file))
     document = load(source.content, source.name).document
@@ -106,10 +99,6 @@ def _manifest_of(run: ExperimentRun, request: Request, context: click.Context) -
 
 def _claims_of(manifest: str, request: Request, context: click.Context) -> list[ObligationRow]:
     """Return the claims of one manifest, as `--write` computes them."""
-    from archlint.engine.loading import load_workspace
-    from archlint.queries.obligations.answer import rows
-    from archlint.queries.obligations.claims import all_claims
-
     # Flows in the other manifests of the run may set the limits of these claims.
     workspace = load_workspace(replace(request, paths=(*(request.paths or (os.curdir,)), manifest)))
     if workspace.mistakes.findings:  # they may be in another manifest, so retry with this one alone

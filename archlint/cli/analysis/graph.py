@@ -11,9 +11,15 @@ from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, open_workspace, query_options, request_of
 from archlint.cli.reports import ReportingCommand, put
 from archlint.cli.settings import RunSettings
-from archlint.files.errors import UsageError
 from archlint.common.phrases import did_you_mean
 from archlint.common.records import replace
+from archlint.files.errors import UsageError
+lazy from archlint.engine.session import run
+lazy from archlint.queries.graph import graph, with_finding_counts, with_usage_of_limits
+lazy from archlint.queries.headroom import MAX_MULTIPLE, headroom
+lazy from archlint.report.analysis.encoding import as_json
+lazy from archlint.report.diagram.svg import svg
+lazy from archlint.report.diagram.text_formats import dot, mermaid
 
 
 @click.command("graph", cls=ReportingCommand)
@@ -35,10 +41,6 @@ def command(context: click.Context, /, by: Any, around: str | None, format: str,
     settings = RunSettings(context)
     request = replace(request_of(context), baseline=settings.baseline(), rules=settings.rules())
     workspace = open_workspace(context, request)
-    from archlint.engine.session import run
-    from archlint.queries.graph import graph, with_finding_counts, with_usage_of_limits
-    from archlint.queries.headroom import MAX_MULTIPLE, headroom
-
     centre = None
     if around is not None:
         components = {
@@ -63,13 +65,7 @@ def command(context: click.Context, /, by: Any, around: str | None, format: str,
 def render_graph(graph: Any, format: str) -> str:
     """Return the graph as SVG, JSON, Mermaid or DOT."""
     if format == "svg":
-        from archlint.report.diagram.svg import svg
-
         return svg(graph)
     if format == "json":
-        from archlint.report.analysis.encoding import as_json
-
         return as_json("graph", graph)
-    from archlint.report.diagram.text_formats import dot, mermaid
-
     return mermaid(graph) if format == "mermaid" else dot(graph)

@@ -11,8 +11,12 @@ from archlint.cli.parameters import format_option
 from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
 from archlint.cli.reports import ReportingCommand, put_answer
-from archlint.engine.configuration.keys import FAIL_LEVELS
 from archlint.common.records import replace
+from archlint.engine.configuration.keys import FAIL_LEVELS
+lazy from archlint.queries.headroom import fits_declared_load, headroom, with_tried_values
+lazy from archlint.queries.severities import headroom_severity
+lazy from archlint.queries.trials import OverrideTrials
+lazy from archlint.report.analysis.headroom_text import headroom_text
 
 _MAX_FACTOR = 1000.0
 
@@ -65,11 +69,6 @@ def command(context: click.Context, /, to: float, after: str | None, format: str
     """
     request = request_of(context)
     workspace = open_workspace(context, request)
-    from archlint.queries.headroom import fits_declared_load, headroom, with_tried_values
-    from archlint.queries.severities import headroom_severity
-    from archlint.queries.trials import OverrideTrials
-    from archlint.report.analysis.headroom_text import headroom_text
-
     fail_on = context.params["fail_on"]
     if isinstance(fail_on, float):  # `--fail-on 2x`: a limit below that load is an error
         needed_factor = fail_on

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -11,15 +11,26 @@ from archlint.cli.parameters import format_option
 from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
 from archlint.cli.reports import ReportingCommand, put, put_answer
-from archlint.files.errors import UsageError
 from archlint.common.phrases import counted, did_you_mean
 from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.analysis.availability.domains import Domain
-    from archlint.analysis.cascades.loss import Loss
-    from archlint.system.elements import Component
+from archlint.files.errors import UsageError
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.availability.domains import Domain
+lazy from archlint.analysis.availability.losses import domains_in_use
+lazy from archlint.analysis.cascades.loss import Loss
+lazy from archlint.analysis.load.instances import instances_field
+lazy from archlint.analysis.timing.proxies import standbys
+lazy from archlint.analysis.values import Known
+lazy from archlint.queries.graph import graph, with_states
+lazy from archlint.queries.impact import impact_and_states
+lazy from archlint.queries.ranking import ranking
+lazy from archlint.queries.severities import impact_severity, ranking_severity
+lazy from archlint.queries.trials import OverrideTrials
+lazy from archlint.report.analysis.impact_effects import heading
+lazy from archlint.report.analysis.impact_text import impact_text
+lazy from archlint.report.analysis.ranking_text import ranking_text
+lazy from archlint.report.diagram.svg import svg
+lazy from archlint.system.elements import Component
 
 
 def _join_with_commas(context: click.Context, option: click.Parameter, values: tuple[str, ...]) -> str | None:
@@ -74,25 +85,16 @@ def command(
         )
     request = request_of(context)
     workspace = open_workspace(context, request)
-    from archlint.queries.severities import impact_severity, ranking_severity
-
     analyses = workspace.analyses
     failed_names = of or down or slow or zone or region
     flow = None if of is None else _find_flow(analyses, of)
     if format == "svg" and (failed_names is None or flow is not None):
         raise UsageError("--format svg shows a single failure; choose one with --down, --slow, --zone or --region")
     if failed_names is None or flow is not None:
-        from archlint.queries.ranking import ranking
-        from archlint.report.analysis.ranking_text import ranking_text
-
         with progress("computing"):
             ranked = replace(ranking(analyses, flow), assumptions=workspace.assumptions)
         put_answer(context, "ranking", ranked, ranking_text)
         return answer_exit_code(context, workspace.mistakes, ranking_severity(ranked))
-    from archlint.queries.impact import impact_and_states
-    from archlint.queries.trials import OverrideTrials
-    from archlint.report.analysis.impact_text import impact_text
-
     kind = None
     if zone:
         kind = "zone"
@@ -103,10 +105,6 @@ def command(
         answer, states = impact_and_states(analyses, loss, OverrideTrials(request, analyses))
     answer = replace(answer, assumptions=workspace.assumptions)
     if format == "svg":
-        from archlint.queries.graph import graph, with_states
-        from archlint.report.analysis.impact_effects import heading
-        from archlint.report.diagram.svg import svg
-
         diagram = with_states(graph(analyses), states)
         put(svg(diagram, heading(answer)), output)
     else:
@@ -128,9 +126,6 @@ def _find_flow(analyses: Analyses, name: str) -> Any:
 
 def _loss_of_names(analyses: Analyses, names: list[str], kind: str | None, *, slow: bool) -> Loss:
     """Return the failure of the named components, instances and domains. Raises UsageError for an unknown name."""
-    from archlint.analysis.availability.losses import domains_in_use
-    from archlint.analysis.cascades.loss import Loss
-
     losses = analyses.single_failures.losses
     by_name: dict[str, Component | Domain] = {}
     for domain in domains_in_use(losses):
@@ -162,11 +157,6 @@ def _loss_of_names(analyses: Analyses, names: list[str], kind: str | None, *, sl
 
 def _is_all_instances(analyses: Analyses, element: Component | Domain, text: str, count: str) -> bool:
     """Return whether `web:3` names all instances. Raises UsageError unless the component has that many."""
-    from archlint.analysis.load.instances import instances_field
-    from archlint.analysis.timing.proxies import standbys
-    from archlint.analysis.values import Known
-    from archlint.system.elements import Component
-
     if not isinstance(element, Component) or not hasattr(element.spec, instances_field(element)):
         raise UsageError(f"`{text}`: an instance count requires a component with `replicas` or `nodes`")
     if not count.isdecimal() or len(count) > 9 or not int(count):

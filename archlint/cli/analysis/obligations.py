@@ -14,6 +14,15 @@ from archlint.cli.queries import answer_exit_code, gate_options, open_workspace,
 from archlint.cli.reports import ReportingCommand, put
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
+lazy from archlint.cli.analysis.experiments import record, write
+lazy from archlint.plugin import Severity
+lazy from archlint.queries.obligations.answer import rows
+lazy from archlint.queries.obligations.claims import all_claims
+lazy from archlint.queries.obligations.failing import left_out_note, split_failing
+lazy from archlint.queries.obligations.guarantees import guarantees
+lazy from archlint.queries.obligations.history import with_changes
+lazy from archlint.report.pages.guarantees import as_text as hops_as_text
+lazy from archlint.report.pages.obligations import as_json, as_text
 
 LEVELS = {"failed": "error", "stale": "warning", "never": "info"}
 """The severity of each state that --fail-on names."""
@@ -56,23 +65,12 @@ def command(
     Here `--fail-on never` means "fail on anything never tested", not "never fail" as in other commands. It is the
     strictest level. To report without failing, omit --fail-on or add --exit-zero.
     """
-    from archlint.plugin import Severity
-    from archlint.queries.obligations.answer import rows
-    from archlint.queries.obligations.claims import all_claims
-    from archlint.queries.obligations.failing import left_out_note, split_failing
-    from archlint.queries.obligations.guarantees import guarantees
-    from archlint.queries.obligations.history import with_changes
-    from archlint.report.pages.guarantees import as_text as hops_as_text
-    from archlint.report.pages.obligations import as_json, as_text
-
     _reject_wrong_options(folder, results, is_applied, fail_on)
     output = given["output"]
     prints_report = by_hop or output is not None or format == "json" or (folder is None and not results)
     # Keep status messages off standard output when the report goes there.
     print_status = to_stderr if prints_report and output is None else to_stdout
     if results:
-        from archlint.cli.analysis.experiments import record
-
         record(results, is_applied, context, print_status)
         if not (prints_report or folder or fail_on):
             return exit_codes.CLEAN
@@ -82,8 +80,6 @@ def command(
     answer = rows(with_changes(possible), today)
     show_notes([left_out_note(failing)] if failing else [])
     if folder is not None:
-        from archlint.cli.analysis.experiments import write
-
         print_status(write(folder, answer, workspace, force))
     if format == "json":
         put(as_json(answer, today, workspace.assumptions, guarantees(workspace.analyses)), output, json=True)

@@ -12,6 +12,12 @@ from archlint.cli.queries import answer_exit_code, open_workspace, prices_option
 from archlint.cli.reports import ReportingCommand, put
 from archlint.cli.settings import RunSettings
 from archlint.common.records import replace
+lazy from archlint.analysis.load.provenance import all_estimates
+lazy from archlint.engine.session import run
+lazy from archlint.queries.review import review
+lazy from archlint.report.findings.strict_warnings import with_unproven_joined
+lazy from archlint.report.html.page import page
+lazy from archlint.report.links import with_links
 
 
 @click.command("report", cls=ReportingCommand)
@@ -29,13 +35,6 @@ def command(context: click.Context, /, output: str | None, **_: Any) -> int:
     settings = RunSettings(context)
     request = replace(request_of(context), baseline=settings.baseline(), rules=settings.rules())
     workspace = open_workspace(context, request)
-    from archlint.analysis.load.provenance import all_estimates
-    from archlint.engine.session import run
-    from archlint.queries.review import review
-    from archlint.report.findings.strict_warnings import with_unproven_joined
-    from archlint.report.html.page import page
-    from archlint.report.links import with_links
-
     with progress("computing"):
         report = run(replace(request, tries_fixes=True, block=settings.block()))
         if (manual := settings.manual()) is not None:

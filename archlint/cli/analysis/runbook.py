@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -12,14 +12,17 @@ from archlint.cli.parameters import force_option, format_option
 from archlint.cli.queries import manifests_of, open_workspace, query_options, request_of
 from archlint.cli.reports import put
 from archlint.cli.settings import RunSettings
+from archlint.common.phrases import listed_names
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
-from archlint.common.phrases import listed_names
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.cli.overwrite_guard.own_files import GeneratedFolder
-    from archlint.queries.runbook.model import RunbookPage
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.cli.overwrite_guard.own_files import INDEX, GeneratedFolder
+lazy from archlint.queries.monitoring.unwatched import unwatched_components, unwatched_objectives
+lazy from archlint.queries.runbook.alerts import alert_rules
+lazy from archlint.queries.runbook.model import RunbookPage
+lazy from archlint.queries.runbook.pages import pages
+lazy from archlint.report.pages.runbook import as_json, as_markdown, files
+lazy from archlint.system.elements import Client, Topic
 
 MAX_LISTED_NAMES = 8
 
@@ -37,12 +40,6 @@ def command(context: click.Context, /, names: tuple[str, ...], format: str, forc
     message (README.md), and Prometheus alert rules that link to the pages (alerts.yaml). Files that were written or
     edited by hand are only overwritten with --force.
     """
-    from archlint.cli.overwrite_guard.own_files import GeneratedFolder
-    from archlint.queries.monitoring.unwatched import unwatched_components, unwatched_objectives
-    from archlint.queries.runbook.alerts import alert_rules
-    from archlint.queries.runbook.pages import pages
-    from archlint.report.pages.runbook import as_json, as_markdown, files
-
     request = request_of(context)
     workspace = open_workspace(context, request)
     today = workspace.analyses.today
@@ -73,8 +70,6 @@ def _reject_unknown(names: Sequence[str], answer: Sequence[RunbookPage], analyse
     unknown = [name for name in names if name not in page_names]
     if answer and not unknown:
         return
-    from archlint.system.elements import Client, Topic
-
     components = (component for system in analyses.systems.values() for component in system.components.values())
     component_names = sorted({component.name for component in components if not isinstance(component, Client | Topic)})
     if not component_names:
@@ -87,8 +82,6 @@ def _reject_unknown(names: Sequence[str], answer: Sequence[RunbookPage], analyse
 
 def _write_runbook(folder: GeneratedFolder, texts: Mapping[str, str], is_part: bool) -> None:
     """Write the pages, the index and the alerts to the folder, and print a summary."""
-    from archlint.cli.overwrite_guard.own_files import INDEX
-
     pages = {name: text for name, text in texts.items() if name.endswith(".md") and name != INDEX}
     # An index and alerts for some components must not replace those for all.
     summary_files = [name for name in texts if name not in pages]

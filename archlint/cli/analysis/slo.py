@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -13,14 +13,20 @@ from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options
 from archlint.cli.reports import ReportingCommand, put, put_answer
 from archlint.cli.settings import RunSettings
-from archlint.files.errors import UsageError
 from archlint.common.phrases import listed_names
 from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.knowledge.metrics.mapping import MetricMapping
-    from archlint.system.elements import Flow
+from archlint.files.errors import UsageError
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.load.provenance import estimates_behind_objectives
+lazy from archlint.knowledge.metrics.mapping import MetricMapping
+lazy from archlint.queries.monitoring.rules import is_selected, service_level_rules
+lazy from archlint.queries.monitoring.unwatched import unwatched_objectives
+lazy from archlint.queries.severities import objectives_severity
+lazy from archlint.queries.slo import objectives
+lazy from archlint.report.analysis.openslo import as_openslo
+lazy from archlint.report.analysis.prometheus import as_rules
+lazy from archlint.report.analysis.slo_text import slo_text
+lazy from archlint.system.elements import Flow
 
 
 @click.command("slo", cls=ReportingCommand)
@@ -40,11 +46,6 @@ def command(
     """
     workspace = open_workspace(context)
     flow = None if of is None else _find_flow(workspace.analyses, of)
-    from archlint.analysis.load.provenance import estimates_behind_objectives
-    from archlint.queries.severities import objectives_severity
-    from archlint.queries.slo import objectives
-    from archlint.report.analysis.slo_text import slo_text
-
     gate = context.params["fail_on"]
     quick = not thorough and gate in (None, "never", "error")  # even a flow that meets its SLO may be at risk
     with progress("computing"):
@@ -65,11 +66,6 @@ def command(
 
 def _export_objectives(format: str, analyses: Analyses, mapping: MetricMapping, flow: Flow | None) -> str:
     """Return the objectives as OpenSLO or as Prometheus rules, and note those that no metric watches."""
-    from archlint.queries.monitoring.rules import is_selected, service_level_rules
-    from archlint.queries.monitoring.unwatched import unwatched_objectives
-    from archlint.report.analysis.openslo import as_openslo
-    from archlint.report.analysis.prometheus import as_rules
-
     show_notes(unwatched_objectives(analyses, mapping, lambda candidate: is_selected(candidate, flow)))
     if format == "openslo":
         return as_openslo(analyses.promises, mapping, flow)

@@ -12,7 +12,6 @@ from archlint.editing.fixes import Fixer, Removal
 from archlint.editing.pasting import record_answers
 from archlint.editing.typo_fixes import count_fixable_errors
 from archlint.engine import exit_codes
-from archlint.gate.suppression.spent_ignores import without_spent_ignores
 from archlint.engine.linting import load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.registry import Registry
@@ -23,15 +22,17 @@ from archlint.files.discovery import Source, display_name, may_cite_code
 from archlint.files.errors import UsageError
 from archlint.files.live_manifests import is_live
 from archlint.files.tree import DISK
+from archlint.gate.suppression.spent_ignores import without_spent_ignores
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.decoding import decode_text
 from archlint.report.style import visible
+lazy from archlint.cli.editing.writing import save_edits
+lazy from archlint.editing.fingerprints import with_fingerprints
+lazy from archlint.editing.lines import diff_lines, difference
 
 
 def fix(request: Request) -> bool:
     """Apply all fixes to the files, print what they record, move and remove, and return whether a file changed."""
-    from archlint.cli.editing.writing import save_edits
-
     if request.stdin is not None:
         raise UsageError("--fix can't edit standard input; use --diff instead")
     all_changes, messages, removals = _changes(request, "recorded")
@@ -52,8 +53,6 @@ def _is_on_disk(source: Source) -> bool:
 
 def show_difference(request: Request) -> int:
     """Print the diff that `--fix` would apply, and return the exit code: 1 if there is something to fix."""
-    from archlint.editing.lines import difference
-
     changes, messages, _ = _changes(request, "would record")
     to_stderr("\n".join(line for _, line in messages))
     to_stdout("".join(difference(before.name, _text_of(before), _text_of(after)) for before, after in changes))
@@ -91,8 +90,6 @@ def _changes(request: Request, verb: str) -> tuple[list[tuple[Source, Source]], 
     messages += [(note.file, without_credentials(f"note: {note.text}")) for note in fixer.notes]
     after = fixer.sources
     if any(map(may_cite_code, after)):
-        from archlint.editing.fingerprints import with_fingerprints
-
         after = with_fingerprints(after, request.tree)
     # Ignores of checks on a change are obsolete once it is merged, in manifests and in deployment files.
     change_checks = {
@@ -109,8 +106,6 @@ def _changes(request: Request, verb: str) -> tuple[list[tuple[Source, Source]], 
 
 def _describe_removal(removal: Removal) -> Iterator[str]:
     """Yield each line that lost text, and what is left of it."""
-    from archlint.editing.lines import diff_lines
-
     if removal.before == removal.after:
         return
     yield f"removed {removal.what} from {removal.before.name}:"

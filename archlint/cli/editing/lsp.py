@@ -8,16 +8,15 @@ import os
 import sys
 from contextlib import redirect_stdout
 from importlib.util import find_spec
-from typing import TYPE_CHECKING
 
 import click
 
 from archlint.cli.settings import RunSettings
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
-
-if TYPE_CHECKING:
-    from archlint.engine.request import Request
+lazy from archlint.cli.check import command as check
+lazy from archlint.editing.server import server_for
+lazy from archlint.engine.request import Request
 
 
 @click.command("lsp")
@@ -30,8 +29,6 @@ def command() -> int:
     """
     if find_spec("pygls") is None:
         raise UsageError("the `lsp` extra is not installed. For pip, run `pip install 'pygls>=3'`")
-    from archlint.editing.server import server_for
-
     gc.enable()  # it's off for other commands, which are too short-lived to benefit
     # A plugin that prints must not write into the protocol. The server closes what it is given.
     with open(os.dup(sys.stdout.fileno()), "wb") as protocol, redirect_stdout(sys.stderr):
@@ -41,9 +38,6 @@ def command() -> int:
 
 def _request_for(paths: tuple[str, ...]) -> Request:
     """Return the request that `archlint check PATHS` would make."""
-    from archlint.cli.check import command as check
-    from archlint.engine.request import Request
-
     context = click.Context(check)
     click.Command.parse_args(check, context, ["--", *paths])  # the command's own override would delete old reports
     settings = RunSettings(context)

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
+from archlint.common.phrases import counted
 from archlint.editing.pasting import Recording, unchanged_examples
 from archlint.engine.findings.results import Question
 from archlint.manifest.loading import without_secrets
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Problem
 from archlint.manifest.text.writing import flow
-from archlint.common.phrases import counted
 
 
 def describe_recording(recording: Recording, questions: Sequence[Question], verb: str) -> Iterator[str]:

@@ -15,6 +15,9 @@ from archlint.cli.settings import RunSettings
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.files.discovery import READ_AT_MOST, is_manifest
 from archlint.files.errors import UsageError
+lazy from archlint.cli.hints import source_of
+lazy from archlint.engine.suppression.baseline import DEFAULT_FILE
+lazy from archlint.manifest.text.decoding import encoding_of
 
 _INPUT_PARAMETERS = ("paths", "manifest", "rules", "prices", "config", "baseline", "results")
 """Parameters of the commands that name files to be read."""
@@ -35,8 +38,6 @@ def is_input(file: str, parameters: Mapping[str, Any]) -> bool:
         return True
     if not os.path.isfile(file):
         return _is_among(file, _files_in_parameters(parameters))
-    from archlint.engine.suppression.baseline import DEFAULT_FILE
-
     return (
         DEFAULT_FILE in names
         or _is_among(file, _files_in_parameters(parameters))
@@ -74,8 +75,6 @@ def _configured_inputs(context: click.Context) -> list[str]:
 def _holds_a_manifest(file: str) -> bool:
     """Return whether a YAML file has a line `archlint: <version>`."""
     # A manifest that is named on the command line can have any name.
-    from archlint.manifest.text.decoding import encoding_of
-
     if not file.endswith((".yaml", ".yml")):
         return False
     with suppress(OSError), open(file, "rb") as stream:
@@ -87,6 +86,4 @@ def _holds_a_manifest(file: str) -> bool:
 def _is_deployment_file(file: str) -> bool:
     """Return whether an importer recognises the file."""
     # Such files are found in folders, so no parameter names them.
-    from archlint.cli.hints import source_of
-
     return source_of(Path(file)) is not None

@@ -13,6 +13,8 @@ from itertools import filterfalse
 from operator import attrgetter, ge, gt, le, lt
 from types import FunctionType
 from typing import Any, NoReturn, TypeVar, dataclass_transform
+lazy import dataclasses
+lazy from dataclasses import FrozenInstanceError
 
 from archlint.common.speedups.named_tuples import annotations_of
 
@@ -248,8 +250,6 @@ def _repr(self: Any) -> str:
 
 
 def _raise_frozen_error(self: object, name: str, value: object = None) -> NoReturn:
-    from dataclasses import FrozenInstanceError
-
     raise FrozenInstanceError(f"cannot change {name!r} of {type(self).__qualname__}")
 
 
@@ -267,8 +267,6 @@ def _restore_state(self: Any, state: list[Any]) -> None:
 @cache
 def _real_dataclass(cls: Any) -> type:
     """Return a standard-library dataclass with the same fields and options as the record class."""
-    import dataclasses
-
     record: _Record = cls.__record__
     namespace: dict[str, Any] = {
         "__annotations__": {name: declaration.annotation for name, declaration in record.fields.items()}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.common.time_units import YEAR
 from archlint.design.assumed import Assumed
 from archlint.design.drafting.fields import (
     DATA_TEAM,
@@ -20,7 +21,6 @@ from archlint.design.plan import BATCH, Plan
 from archlint.design.quantities import written
 from archlint.design.sizing import ceil_to_multiple
 from archlint.design.storage import HIT_RATIO
-from archlint.common.time_units import YEAR
 
 PREFIX_WRITE_RATE = 700.0
 """Writes a second, or five times as many reads, for one prefix: 70% of Cloud Storage's initial limit."""

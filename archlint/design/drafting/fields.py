@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
+from archlint.common.phrases import counted
 from archlint.design.assumed import Assumed
 from archlint.design.clouds import Product
 from archlint.design.plan import Plan
 from archlint.design.quantities import exact, exact_share, rounded_up, written, written_share
 from archlint.design.workload import GROWTH_MONTHS
 from archlint.knowledge.planning.latency import Latency
-from archlint.common.phrases import counted
 
 Fields = dict[str, Any]
 

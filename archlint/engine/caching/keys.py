@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from archlint.engine.request import Request
 from archlint.files.disk_cache import digest
 from archlint.files.keys import program_key
 from archlint.files.tree import DISK
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import Settings
+lazy from archlint.engine.configuration.settings import Settings
 
 
 def run_key(request: Request) -> str:

@@ -28,9 +28,9 @@ from archlint.analysis.availability.cuts import is_followed_with_others
 from archlint.analysis.availability.downtime import Budget, Failure
 from archlint.analysis.formulas.closures.bits import chosen
 from archlint.analysis.formulas.graph import Graph, cyclic_components, strongly_connected_components
+from archlint.common.records import dataclass
 from archlint.engine.caching.outlines import ALL_SYSTEMS, CREDENTIALS, SYSTEM, WHOLE_SYSTEM, Outline, OutlineEdge
 from archlint.files.disk_cache import digest
-from archlint.common.records import dataclass
 
 FileSet = int
 """A set of files as a bit mask: each file has the bit of its position in the run."""

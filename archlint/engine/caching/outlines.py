@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.downtime import Budget, Failure, Failures, with_stated_recovery
@@ -13,13 +12,13 @@ from archlint.analysis.availability.planes import is_control
 from archlint.analysis.limits.filling import read_settings
 from archlint.analysis.requests.slo_scope import SloScope, is_critical
 from archlint.analysis.technology import running
+from archlint.common.records import dataclass
 from archlint.engine.findings.between_systems import accounts_of, declared_regions
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.reporting.redaction import may_quote_credentials
 from archlint.engine.running.plain_calls import is_plain_call
 from archlint.files.disk_cache import digest
 from archlint.manifest.loading import Loaded, load_document
-from archlint.common.records import dataclass
 from archlint.system.elements import (
     Component,
     Consume,
@@ -34,9 +33,8 @@ from archlint.system.elements import (
 from archlint.system.mentions import mentions
 from archlint.system.spellings import only_topic
 from archlint.system.workspace import link
-
-if TYPE_CHECKING:
-    from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.manifest.origins import origins_of, without_values
 
 ALL_SYSTEMS = ""
 """The name of the facts that count for all systems of a run."""
@@ -309,8 +307,6 @@ def _needs_assumed_values(system: System) -> bool:
 
     The run then checks no system a second time without such values.
     """
-    from archlint.manifest.origins import origins_of, without_values
-
     assumed = [origin.path for origin in origins_of(system.document).values() if origin.is_assumed]
     document = without_values(system.document, assumed) if assumed else system.document
     return document is None or not link([load_document(document)], system.technologies).systems

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import datetime
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
-from typing import TYPE_CHECKING
 
+from archlint.common.notes import Note
+from archlint.common.records import dataclass
 from archlint.engine.findings.results import (
     Fault,
     MissingFields,
@@ -24,20 +26,13 @@ from archlint.engine.reporting.building import quotable_text, system_name_in
 from archlint.engine.reporting.causes import recount_findings
 from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, unknown_limits
 from archlint.engine.running.missing_fields import missing_fields
-from archlint.engine.system_checks import all_checks
+from archlint.engine.system_checks import SystemChecker, all_checks
 from archlint.manifest.text.decoding import decode
-from archlint.common.notes import Note
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    import datetime
-
-    from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.registry.registry import Registry
-    from archlint.engine.system_checks import SystemChecker
-    from archlint.engine.trials import LinkedManifests
-    from archlint.files.discovery import Source
-    from archlint.plugin import System
+lazy from archlint.engine.configuration.settings import SettingsOf
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.engine.trials import LinkedManifests
+lazy from archlint.files.discovery import Source
+lazy from archlint.plugin import System
 
 Admitted = tuple[tuple[tuple[str, ...], str], ...]
 """Ignores and waivers, each with whether it counted."""

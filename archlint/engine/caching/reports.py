@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.notes import Note
+from archlint.common.records import dataclass
 from archlint.engine.caching.encoding import from_json_data, to_json_data
 from archlint.engine.caching.keys import options_key, settings_keys
 from archlint.engine.findings.results import (
@@ -20,7 +21,6 @@ from archlint.engine.findings.results import (
 )
 from archlint.engine.findings.scope import Scope
 from archlint.engine.findings.sites import Site
-from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.engine.live.drafting import draft_key
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.live.errors import JoinError
@@ -35,19 +35,17 @@ from archlint.files.keys import exclusion_key
 from archlint.files.live_manifests import is_live
 from archlint.files.log import debug
 from archlint.files.reads import Read, Recording
+from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.manifest.loading import load
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.reader import read
-from archlint.common.notes import Note
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import Settings, SettingsOf
-    from archlint.engine.live.joining import JoinedManifest
-    from archlint.engine.registry.registry import Registry
-    from archlint.engine.request import Request
-    from archlint.files.discovery import Source
+lazy from archlint.engine.configuration.settings import Settings, SettingsOf
+lazy from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.engine.request import Request
+lazy from archlint.files.discovery import Source
+lazy from archlint.gate.context import input_for_base
 
 CheckSide = Callable[["SettingsOf", "Registry", Sequence["Source"], "Request", Admits], RevisionSnapshot]
 
@@ -279,8 +277,6 @@ class ReportCache:
             return None
         if revision is None:
             return self._rebuild_report(cached, self._sources)
-        from archlint.gate.context import input_for_base
-
         request, sources = input_for_base(revision, self._sources, self._request)
         # If the revision does not have a drafted file, as when git ignores it, the comparison must run and report that.
         is_same = self._key_of(sources, request) == self._key and not any(map(revision.lacks, cached.files))

@@ -6,8 +6,9 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
 from itertools import accumulate, chain
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from archlint.common.records import replace
 from archlint.engine.caching import workers
 from archlint.engine.caching.encoding import from_json_data, to_json_data
 from archlint.engine.caching.keys import run_key, settings_keys
@@ -21,17 +22,14 @@ from archlint.engine.trials import link_files
 from archlint.files.disk_cache import Store, digest, open_store
 from archlint.files.log import debug
 from archlint.manifest.loading import Loaded, load_document
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.findings.results import Report
-    from archlint.engine.registry.registry import Registry
-    from archlint.engine.request import Request
-    from archlint.engine.suppression.admission import Admits, Standing
-    from archlint.files.discovery import Source
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.manifest.text.reader import Document
+lazy from archlint.engine.configuration.settings import SettingsOf
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.engine.request import Request
+lazy from archlint.engine.suppression.admission import Admits, Standing
+lazy from archlint.files.discovery import Source
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.manifest.text.reader import Document
 
 WORTH_A_WORKER = 400_000
 """The bytes of manifests that justify one more process: about a second of work."""

@@ -5,8 +5,10 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
+lazy import tomllib
 
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.manifest_errors import NOT_YAML
 from archlint.files.boundary import why_outside
 from archlint.files.discovery import shown_path
@@ -14,10 +16,10 @@ from archlint.files.errors import UsageError
 from archlint.files.paths import with_slashes
 from archlint.files.tree import DISK
 from archlint.manifest.text.problems import Path, Place, Problem
-from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.files.files import Files
+lazy from archlint.files.files import Files
+lazy from archlint.manifest.text.decoding import encoding_of
+lazy from archlint.manifest.text.toml_places import places_in
+lazy from archlint.manifest.text.typos import invisible_near
 
 NAMES = ("archlint.toml", ".archlint.toml")
 PYPROJECT = "pyproject.toml"
@@ -72,8 +74,6 @@ class ConfigurationFile:
 
     def place(self, path: Path, key_or_value: Literal["key", "value"] = "value") -> Place:
         """Return the line and column of the key or the value at `path`, or of its nearest ancestor in the file."""
-        from archlint.manifest.text.toml_places import places_in
-
         places = places_in(self.text)
         full_path: Path = (*self.table, *path)
         while full_path and full_path not in places:
@@ -126,10 +126,6 @@ def read(path: str, root: str | None, is_extended: bool = False, files: Files = 
 
 def _parse(name: str, content: bytes, is_quoted: bool) -> tuple[str, dict[str, Any]]:
     """Return the decoded text and the parsed TOML. Raises UsageError if the content is not UTF-8 or not TOML."""
-    import tomllib  # only for those who have a configuration
-
-    from archlint.manifest.text.decoding import encoding_of
-
     try:
         text = content.decode(encoding_of(content)).replace("\r\n", "\n")
     except UnicodeDecodeError as error:
@@ -159,8 +155,6 @@ def _syntax_error(name: str, text: str, message: str, is_quoted: bool) -> UsageE
 
 def _build_error(name: str, text: str, placed_messages: Iterable[tuple[Place, str]]) -> UsageError:
     """Return a UsageError with the messages, each with its place and an excerpt of `text`."""
-    from archlint.manifest.text.typos import invisible_near
-
     messages: list[str] = []
     lines: list[str] = []
     for given_place, given_message in placed_messages:

@@ -6,11 +6,11 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal
 
+from archlint.common.phrases import did_you_mean
+from archlint.common.records import dataclass
 from archlint.engine.configuration.file import Mistake
 from archlint.engine.running.profiles import PROFILES
 from archlint.manifest.text.problems import Path
-from archlint.common.phrases import did_you_mean
-from archlint.common.records import dataclass
 
 Schema = dict[str, Any]
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from archlint.common.records import replace
 from archlint.engine.configuration.keys import suggestion
 from archlint.engine.configuration.search import Configuration, ConfiguredValue
 from archlint.knowledge.metrics.mapping import MetricMapping, built_in_mapping
-from archlint.common.records import replace
 
 
 def metrics_of(configuration: Configuration) -> MetricMapping:

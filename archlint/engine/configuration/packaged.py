@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 
+from archlint.common.records import replace
 from archlint.engine.configuration.file import ConfigurationFile, Mistake, read
 from archlint.engine.configuration.requirements import RequirementError, missing_plugins, parse_requirement
 from archlint.engine.registry.plugins import CONFIGURATION, configuration_of, find_entry_points
@@ -11,7 +12,6 @@ from archlint.files.errors import UsageError
 from archlint.files.files import Files
 from archlint.files.paths import with_slashes
 from archlint.files.tree import DISK
-from archlint.common.records import replace
 
 PREFIX = "plugin:"
 _SHIPPED_KEYS = ("rules", "technologies", "prices")

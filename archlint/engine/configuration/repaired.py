@@ -8,13 +8,13 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from typing import Any
 
+from archlint.common.records import replace
 from archlint.engine.configuration.file import ConfigurationFile
 from archlint.engine.configuration.keys import mistakes
 from archlint.engine.registry.registry import Registry
 from archlint.engine.registry.selection import ALL, selector_problem
 from archlint.files.files import Files
 from archlint.manifest.text.decoding import decode_text
-from archlint.common.records import replace
 
 _SINGLE_CHOICE_KEYS = ("select", "block", "profile", "fail-on", "baseline", "env")
 _COLLECTION_KEYS = ("ignore", "exclude", "per-file-ignores", "severity", "checks", "roles", "applications")

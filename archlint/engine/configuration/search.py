@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from archlint.common.records import dataclass
 from archlint.engine.configuration.file import (
     NAMES,
     PYPROJECT,
@@ -19,12 +20,13 @@ from archlint.files.discovery import shown_path
 from archlint.files.errors import UsageError
 from archlint.files.tree import DISK
 from archlint.manifest.text.problems import Path
-from archlint.common.records import dataclass
 from archlint.version import VERSION
-
-if TYPE_CHECKING:
-    from archlint.files.files import Files
-    from archlint.files.gitignore import Rules
+lazy from archlint.engine.configuration.keys import mistakes
+lazy from archlint.engine.configuration.outside import places_outside
+lazy from archlint.engine.configuration.packaged import base_in_plugin
+lazy from archlint.engine.configuration.requirements import RequirementError, satisfies
+lazy from archlint.files.files import Files
+lazy from archlint.files.gitignore import Rules, configured_rules
 
 
 @dataclass(frozen=True, slots=True)
@@ -215,8 +217,6 @@ class Configurations:
         setting = ConfiguredValue(file.data["extend"], file, ("extend",))
         path = setting.located(setting.value)
         if file.plugin or not self._files.is_file(path):
-            from archlint.engine.configuration.packaged import base_in_plugin
-
             return base_in_plugin(file, self._files)
         base = read(path, file.root or repository_with(path, self._places), is_extended=True, files=self._files)
         if base is None:
@@ -228,16 +228,11 @@ def exclusion(patterns: Sequence[str], folder: str) -> tuple[Rules, ...]:
     """Return gitignore-style rules for these patterns, relative to the folder."""
     if not patterns:
         return ()
-    from archlint.files.gitignore import configured_rules
-
     return (configured_rules(folder, patterns),)
 
 
 def _reject_mistakes(file: ConfigurationFile) -> None:
     """Raise UsageError for an unmet required version, a wrong key or type, or a path outside the repository."""
-    from archlint.engine.configuration.keys import mistakes
-    from archlint.engine.configuration.outside import places_outside
-
     # The version comes first, because it explains a key that this version does not know.
     problems = list(_version_mistakes(file)) or list(mistakes(file.data)) or list(places_outside(file))
     if problems:
@@ -251,8 +246,6 @@ def _version_mistakes(file: ConfigurationFile) -> Iterator[Mistake]:
     is_from_base_revision = bool(file.label)
     if not isinstance(required, str) or not required or is_from_base_revision:
         return
-    from archlint.engine.configuration.requirements import RequirementError, satisfies
-
     try:
         if not satisfies(VERSION, required):
             yield Mistake(("required-version",), f"requires archlint {required}, but {VERSION} is installed")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
+from archlint.common.records import dataclass, field
 from archlint.engine.configuration.file import Mistake
 from archlint.engine.configuration.search import NO_CONFIGURATION, Configuration, Configurations, ConfiguredValue
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
@@ -22,7 +23,10 @@ from archlint.engine.registry.selection import (
 )
 from archlint.files.errors import UsageError
 from archlint.plugin import Check, Options, Severity, given
-from archlint.common.records import dataclass, field
+lazy from archlint.engine.configuration.options import options_of
+lazy from archlint.engine.configuration.requirements import missing_plugins
+lazy from archlint.engine.running.profiles import PROFILES
+lazy from archlint.files.gitignore import configured_rules
 
 DEFAULT_PROFILE = "standard"
 
@@ -90,12 +94,8 @@ class SettingsFinder:
         settings_from: Iterable[tuple[str, str]] = (),
     ) -> None:
         """Create the finder. `settings_from` pairs a file with the manifest whose settings it gets."""
-        if command_line.profile is not None:
-            # Imported here: a change that the gate skips needs no code that runs checks.
-            from archlint.engine.running.profiles import PROFILES
-
-            if command_line.profile not in PROFILES:
-                raise UsageError(f"unknown profile `{command_line.profile}`; expected one of {', '.join(PROFILES)}")
+        if command_line.profile is not None and command_line.profile not in PROFILES:
+            raise UsageError(f"unknown profile `{command_line.profile}`; expected one of {', '.join(PROFILES)}")
         validate_selectors(command_line.layer.selectors, registry)  # even if there is no manifest
         self._registry = registry
         self.command_line = command_line
@@ -169,8 +169,6 @@ def matching_ignores(configuration: Configuration, name: str) -> list[Configured
     entries = configuration.entries("per-file-ignores")
     if not entries:
         return []
-    from archlint.files.gitignore import configured_rules
-
     path = os.path.abspath(name)
     return [
         setting
@@ -196,8 +194,6 @@ def fits_registry(configuration: Configuration, registry: Registry) -> bool:
 def verify_required_plugins(configuration: Configuration, registry: Registry) -> None:
     """Raise UsageError if a plugin in `require-plugins` is missing or has a wrong version."""
     for setting in configuration.lists("require-plugins"):
-        from archlint.engine.configuration.requirements import missing_plugins
-
         installed = {entry.distribution: entry.version for entry in registry.entry_points}
         missing = missing_plugins(setting.value, installed)
         if mistakes := [Mistake(("require-plugins", index), text) for index, text in missing]:
@@ -242,8 +238,6 @@ def _option_mistakes(configuration: Configuration, registry: Registry) -> Iterat
     entries = configuration.entries("checks")
     if not entries:
         return
-    from archlint.engine.configuration.options import options_of
-
     seen: dict[str, str] = {}
     for name, setting in entries.items():
         check = registry.find(name)
@@ -283,8 +277,6 @@ def _merge_options(configuration: Configuration, registry: Registry) -> dict[str
             last_table[code] = setting
     if not merged:
         return {}
-    from archlint.engine.configuration.options import options_of
-
     options_by_code: dict[str, Options] = {}
     for code, values in merged.items():
         options, mistakes = options_of(given(registry.find(code)), values)

@@ -10,6 +10,7 @@ from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import ReportedFinding
 from archlint.system.elements import Component, Element, Flow, Outside, System, Topic, stated
 from archlint.system.workspace import Workspace
+lazy from archlint.analysis.requests.units import starts_of, units_of
 
 
 def subject_of(finding: ReportedFinding, workspace: Workspace) -> Component | Flow | None:
@@ -82,8 +83,6 @@ def flows_through(subject: Component | Flow) -> list[Flow]:
     """Return the flows that reach the subject, those with an objective first."""
     if isinstance(subject, Flow):
         return [subject]
-    from archlint.analysis.requests.units import starts_of, units_of
-
     units = units_of(subject.system)
     upstream = dict.fromkeys(flow for component in senders(subject) for flow in component.entered_by)
     # A call with `in` is only made for some of the flows upstream.

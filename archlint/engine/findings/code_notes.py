@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Literal
 
+from archlint.common.records import dataclass, replace
 from archlint.production.blind_spots import OriginsLine
 from archlint.production.cited_code import Protection
-from archlint.common.records import dataclass, replace
 
 CodeNoteKind = Literal[
     "changed",

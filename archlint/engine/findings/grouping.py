@@ -12,6 +12,7 @@ from collections.abc import Hashable
 from archlint.engine.findings.results import ReportedFinding
 from archlint.manifest.field_paths import component_of, item_of
 from archlint.manifest.models import EDGE_KEYS
+lazy from archlint.common.name_words import words_of_name
 
 _WORD = re.compile(r"\b\w+")
 _NAME = re.compile(r"[\w-]+")
@@ -58,8 +59,6 @@ def _without_subject(text: str, finding: ReportedFinding) -> str:
 
     Prose stays as it is, so that a function named `stream` doesn't change "a bad stream record".
     """
-    from archlint.common.name_words import words_of_name  # a run without findings doesn't need it
-
     # The component at risk may differ from that of the field to change, as a consumer does from its queue.
     _, route_at_risk = finding.subject
     names = [*_subject_names(finding), *component_of(route_at_risk)[1:]]

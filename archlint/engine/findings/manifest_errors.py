@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.plugin import ERROR, Severity
 from archlint.common.records import dataclass
+from archlint.plugin import ERROR, Severity
 
 
 @dataclass(frozen=True, slots=True)

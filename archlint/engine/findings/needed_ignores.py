@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from archlint.common.records import dataclass, replace
+lazy from archlint.knowledge.languages import language_of
 
 PLACEHOLDER = "REASON"
 """The placeholder in the ignore comment that a finding suggests. It does not count as a reason."""
@@ -46,8 +47,6 @@ class NeededIgnore:
     @property
     def source_mark(self) -> str:
         """Return the comment mark of its file if that is application code, and otherwise ""."""
-        from archlint.knowledge.languages import language_of  # a run that passes doesn't need it
-
         language = language_of(self.file)
         if not self.line or not language.is_source:
             return ""

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from archlint.common.records import dataclass
 from archlint.files.discovery import Source
 from archlint.manifest.text.reader import Document
-from archlint.common.records import dataclass
+lazy from archlint.engine.findings.fingerprint import fingerprint
 
 EXPORTED = "x-exported"
 """The key under which an export has its date."""
@@ -18,8 +19,6 @@ DRAFTED = "x-drafted"
 
 def digest_of_key(key: str) -> str:
     """Return the hash that stands for an omitted setting in an export. It can only be matched by knowing the key."""
-    from archlint.engine.findings.fingerprint import fingerprint
-
     return fingerprint(LEFT_OUT, system="", route="", key=key)
 
 

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.results import RelatedPlace
 from archlint.manifest.defaults import default_path
 from archlint.manifest.field_paths import FieldPathError, format_route, parse_route, resolve
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.tree import value_at
-from archlint.common.records import dataclass
 from archlint.system.elements import Element, Outside, Path, System
 from archlint.system.suppressions import Ignore
 

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from enum import IntEnum, auto
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import ReportedFinding
 from archlint.plugin import ERROR, WARNING, Broker, Trait
-
-if TYPE_CHECKING:
-    from archlint.analysis.requests.graph import RequestGraph
-    from archlint.analysis.requests.objectives import Objectives
-    from archlint.system.elements import Element
+lazy from archlint.analysis.requests.graph import RequestGraph
+lazy from archlint.analysis.requests.objectives import Objectives
+lazy from archlint.system.elements import Element
 
 LOSS_OF_DATA = 5
 """The harm of lost data."""

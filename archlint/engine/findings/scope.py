@@ -7,10 +7,10 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 from operator import attrgetter
 
+from archlint.common.records import dataclass, field
 from archlint.engine.findings.sites import Site
 from archlint.manifest.field_paths import format_route
 from archlint.plugin import Element, System
-from archlint.common.records import dataclass, field
 
 Unevaluated = Mapping[tuple[str, tuple[str, ...]], Sequence[Element]]
 

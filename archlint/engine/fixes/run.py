@@ -5,27 +5,22 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.priority import by_urgency
-from archlint.engine.findings.results import TriedFix
+from archlint.engine.findings.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding, TriedFix
 from archlint.engine.fixes.trials import FixTrials
 from archlint.engine.linting import load_and_link
-from archlint.engine.request import settings_finder
+from archlint.engine.request import Request, settings_finder
 from archlint.engine.running.advised_values import UnfitValueError
 from archlint.engine.running.trial_budget import MIN_TRIAL_COST, TrialBudget
 from archlint.engine.trials import LinkedManifests
 from archlint.files.live_manifests import is_live
 from archlint.plugin import quantity
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
-    from archlint.engine.fixes.second_changes import TryValues
-    from archlint.engine.registry.registry import Registry
-    from archlint.engine.request import Request
-    from archlint.files.discovery import Source
-    from archlint.system.elements import System
+lazy from archlint.engine.fixes.second_changes import TryValues, complete_fix
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.files.discovery import Source
+lazy from archlint.system.elements import System
 
 FixToTry = tuple["ReportedFinding", "ReportedAlternative"]
 
@@ -111,8 +106,6 @@ def _try_alone(
         return _skipped(finding)
     if not added:
         return None
-    from archlint.engine.fixes.second_changes import complete_fix
-
     return TriedFix(finding.fingerprint, complete_fix(finding, alternative, added, run, of_all_fixes))
 
 

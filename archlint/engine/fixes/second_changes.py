@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
+from archlint.common.records import replace
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding, with_sentence
 from archlint.manifest.field_paths import item_of, parent_of
-from archlint.common.records import replace
 
 MAX_NAMED_CHANGES = 3
 """The most changes that the added sentences name."""

@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.notes import Note
+from archlint.common.records import replace
 from archlint.engine.findings.results import Report, ReportedAlternative, ReportedFinding, TriedFix
 from archlint.engine.running.trial_budget import FOR_FIXES, FOR_FIXES_IN_GATE, TrialBudget
 from archlint.files.log import debug, stage
-from archlint.common.notes import Note
 from archlint.plugin import WARNING, Trait
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.registry.registry import Registry
-    from archlint.engine.request import Request
-    from archlint.engine.trials import LinkedManifests
-    from archlint.files.discovery import Source
+lazy from archlint.engine.fixes.run import try_fixes
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.engine.request import Request
+lazy from archlint.engine.trials import LinkedManifests
+lazy from archlint.files.discovery import Source
 
 Cache = Callable[[Sequence[str], Callable[[], list[TriedFix]]], list[TriedFix]]
 _Findings = tuple[ReportedFinding, ...]
@@ -72,8 +70,6 @@ def try_advised_values(
 
     def try_all() -> list[TriedFix]:
         """Run the trials, and return the Fixes that they rewrite."""
-        from archlint.engine.fixes.run import try_fixes
-
         debug("trying Fixes: each trial passes the stages again")
         with stage("try"):
             return list(

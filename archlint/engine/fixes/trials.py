@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from functools import cache, cached_property, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from archlint.common.records import replace
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import AdvisedValue, Report, ReportedFinding
 from archlint.engine.fixes.reach import find_affected
@@ -24,14 +25,12 @@ from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import TreeCopy, value_at
 from archlint.manifest.validation import compiled
 from archlint.plugin import WARNING
-from archlint.common.records import replace
 from archlint.system.elements import Element, Path, System
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.registry.registry import Registry
-    from archlint.engine.request import Request
-    from archlint.engine.running.trial_budget import TrialBudget
+lazy from archlint.engine.configuration.settings import SettingsOf
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.engine.request import Request
+lazy from archlint.engine.running.trial_budget import TrialBudget
+lazy from archlint.gate.matching.finding_keys import is_worse_for_gate
 
 
 class FixTrials:
@@ -107,8 +106,6 @@ class FixTrials:
 
 def _is_worse(finding: ReportedFinding, before: ReportedFinding) -> bool:
     """Return whether the gate would call the finding worse, because the gate will check the applied fix."""
-    from archlint.gate.matching.finding_keys import is_worse_for_gate
-
     return is_worse_for_gate(finding, before)
 
 

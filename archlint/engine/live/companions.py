@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from archlint.analysis.precautions.table import UNSET
+from archlint.common.records import replace
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.results import ReportedAlternative, with_sentence
 from archlint.engine.live.fixes import FixSubject
 from archlint.manifest.field_paths import format_route
 from archlint.production.conflicts import Correction, Settings, folded, has_constraints, settings_of
-from archlint.common.records import replace
 
 
 def with_companions(

@@ -6,6 +6,7 @@ import os
 from collections import Counter
 from collections.abc import Sequence
 
+from archlint.common.records import replace
 from archlint.engine.memory import memory_for
 from archlint.engine.request import Request
 from archlint.files.boundary import root_of
@@ -20,7 +21,6 @@ from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.importers.selection.environments import PRODUCTION
 from archlint.importers.selection.record import Choice
 from archlint.production.programs import image_path
-from archlint.common.records import replace
 
 
 def import_comparable(

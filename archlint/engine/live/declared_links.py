@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from archlint.common.records import replace
 from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.selection.record import CitedLines, DeclaredLink
 from archlint.knowledge.languages import is_source_code
@@ -15,7 +16,7 @@ from archlint.manifest.matching import DraftNode, Matching, components_of
 from archlint.manifest.origins import ORIGINS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
-from archlint.common.records import replace
+lazy from archlint.manifest.citations import cited_values
 
 _Components = Mapping[str, tuple[str, dict[str, Any]]]
 """The section and fields of each component, by its name in the manifest."""
@@ -45,8 +46,6 @@ def links_with_citations(manifest: Document) -> tuple[DeclaredLink, ...]:
 
 def _cited_code(manifest: Document) -> Iterator[tuple[Path, CitedLines]]:
     """Yield the path of each value that was read from source code, with the cited lines."""
-    from archlint.manifest.citations import cited_values
-
     for value in cited_values(manifest):
         citation = value.citation
         if value.is_read and not value.comment_line and is_source_code(citation.file):

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from archlint.analysis.requests.graph import RequestGraph
+from archlint.common.records import replace
 from archlint.engine.live.drafted_system import DraftedSystem
 from archlint.engine.live.joining import JoinedManifest
 from archlint.engine.live.links.revision import DraftedLinks
 from archlint.production.identity import Address
 from archlint.production.model import Impact
-from archlint.common.records import replace
 from archlint.system.elements import NONE
 
 

@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 
+from archlint.common.notes import Note
+from archlint.common.phrases import first_few
+from archlint.common.records import replace
 from archlint.engine.findings.results import Doubt, FindingRemark, ReportedFinding, with_remarks
 from archlint.importers.importing import Imported
 from archlint.importers.selection.environments import is_standby, stage_in, words_of
 from archlint.importers.selection.repository import Repository
-from archlint.common.notes import Note
-from archlint.common.phrases import first_few
 from archlint.plugin import INFO, WARNING
 from archlint.production.certainty import Guess
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.parts import Origin, SourceFile
-from archlint.common.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from archlint.common.records import replace
 from archlint.engine.findings.manifest_errors import UNKNOWN_REFERENCE
 from archlint.engine.live.comparable import import_comparable, import_key
 from archlint.engine.live.errors import JoinError
@@ -20,7 +21,7 @@ from archlint.importers.selection.record import Choice
 from archlint.manifest.layers import FROM
 from archlint.manifest.text.problems import Problem
 from archlint.manifest.text.reader import Document
-from archlint.common.records import replace
+lazy from archlint.engine.live.other_production import join_without_load
 
 _NO_FILES_ADVICE = "; `archlint import --help` lists the supported formats, and `archlint init` creates a manifest"
 
@@ -40,8 +41,6 @@ def draft_for(manifest: Document, request: Request) -> JoinedManifest:
             [Problem(UNKNOWN_REFERENCE, "save the manifest to load the files listed in `from`", (FROM,), "key")]
         )
     if _is_further_production(manifest, request):
-        from archlint.engine.live.other_production import join_without_load
-
         return join_without_load(manifest, last_imports[manifest.name])
     return _join(manifest, last_imports[manifest.name], request, is_written=request.stand_in is None)
 

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import partial
-from typing import TYPE_CHECKING
 
 from archlint.common.records import dataclass, field, replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report
-    from archlint.engine.live.joining import JoinedManifest
-    from archlint.manifest.pasted.answers import Join
-    from archlint.manifest.text.reader import Document
-    from archlint.system.elements import Element
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.engine.live.errors import JoinError
+lazy from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.engine.live.site import site_of
+lazy from archlint.files.inventory import merge_searches
+lazy from archlint.manifest.pasted.answers import Join, RejectionError
+lazy from archlint.manifest.text.reader import Document
+lazy from archlint.system.elements import Element
 
 
 @dataclass(slots=True)
@@ -36,8 +36,6 @@ class Drafts:
         """Return the report with each draft's project and production environment added to its scope."""
         if not self.of:
             return report
-        from archlint.engine.live.site import site_of
-
         sites = dict(report.scope.sites)
         for draft in self.of.values():
             sites[draft.system_name] = site_of(draft)
@@ -50,8 +48,6 @@ class Drafts:
         """
         if not self.of and not self.unread:
             return report
-        from archlint.files.inventory import merge_searches
-
         unread_reasons = dict.fromkeys(self.unread, "the files listed in `from` were not read")
         empty_reasons = {name: draft.gap for name, draft in self.of.items() if draft.gap}
         checked_systems = report.scope.codes_of
@@ -74,10 +70,6 @@ class Drafts:
 
 
 def _join_again(draft: JoinedManifest, manifest: Document) -> Document:
-    from archlint.engine.live.errors import JoinError
-    from archlint.engine.live.joining import JoinedManifest
-    from archlint.manifest.pasted.answers import RejectionError
-
     try:
         return JoinedManifest(manifest, draft.imported).document
     except JoinError as error:

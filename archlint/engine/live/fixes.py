@@ -11,6 +11,7 @@ from functools import cache
 from itertools import product
 
 from archlint.analysis.precautions.table import PrecautionTarget
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding, with_sentence
 from archlint.engine.live.chart_values import redundancy_instruction
@@ -33,7 +34,6 @@ from archlint.production.inputs import Inputs
 from archlint.production.objects import Object
 from archlint.production.parts import Origin, Part, SourceError, SourceFile
 from archlint.production.resources import Resource
-from archlint.common.records import dataclass, replace
 
 _STREAMS = ("kinesis", "dynamodb", "")
 """Technologies of streams that Lambda polls; a stream of other files has none."""

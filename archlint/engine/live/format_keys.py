@@ -6,9 +6,9 @@ import math
 import re
 from functools import cache
 
+from archlint.common.records import dataclass
 from archlint.knowledge.parsing import rows_of
 from archlint.plugin import quantity
-from archlint.common.records import dataclass
 
 ANY = "*"
 _MIB = 2**20

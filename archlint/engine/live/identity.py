@@ -6,6 +6,7 @@ import re
 from collections.abc import Container, Iterable, Iterator, Mapping
 from itertools import islice, product
 
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import ADDRESS_VERSION, ALARMS, COMPONENT, fingerprints, route_steps
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.importers.sources.cloud.topics import TOPICS
@@ -13,7 +14,6 @@ from archlint.manifest.names import drafted_flow
 from archlint.production.charts import FORMER_NAMES
 from archlint.production.identity import NOWHERE, Address, Move, trail
 from archlint.production.model import Production
-from archlint.common.records import replace
 
 _MAX_MOVES = 10
 _REFERENCE = re.compile(r"([A-Za-z0-9_.-]+)(/[A-Za-z0-9_.-]+)?")

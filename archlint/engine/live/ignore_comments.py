@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 
 from archlint.analysis.analyses import Analyses
+from archlint.common.records import dataclass
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.live.joining import JoinedManifest
@@ -26,9 +27,10 @@ from archlint.manifest.text.comments import Comment
 from archlint.manifest.text.problems import Path
 from archlint.production.identity import NOWHERE
 from archlint.production.parts import Origin, SourceFile
-from archlint.common.records import dataclass
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.elements import Element, System
+lazy from archlint.knowledge.languages import language_of
+lazy from archlint.source_code.syntax.comments import comment_spans
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,14 +109,10 @@ def comments_in(file: SourceFile) -> list[Comment]:
     """Return the archlint comments in an imported file, which may be HCL or source code."""
     if "archlint" not in file.text.lower():
         return []
-    from archlint.knowledge.languages import language_of
-
     if file.name.endswith(of_hcl.ENDINGS):
         return of_hcl.comments_of(file)
     language = language_of(file.name)
     if language.is_source and "//" in language.comment_marks:
-        from archlint.source_code.syntax.comments import comment_spans
-
         return comments_starting_at(file, {start for start, _ in comment_spans(file.name, file.text)})
     return comments_of(file)
 

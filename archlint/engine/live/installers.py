@@ -8,10 +8,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
+from archlint.common.records import replace
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.inputs import Inputs
 from archlint.production.parts import Origin
-from archlint.common.records import replace
+lazy from archlint.importers.expanders.hcl.sources import registry_address
 
 _BLOCK = re.compile(r"^(module|terraform|inputs|resource|variable|locals|data)\b", re.MULTILINE)
 _MODULE_SOURCE = re.compile(r'\bsource\s*=\s*"([^"]*)"')
@@ -26,8 +27,6 @@ def module_called_at(origin: Origin) -> str | None:
     enclosing_keyword = blocks[-1][1] if blocks else None
     if enclosing_keyword not in ("module", "terraform"):  # Terragrunt uses a `terraform` block
         return None
-    from archlint.importers.expanders.hcl.sources import registry_address
-
     source = _MODULE_SOURCE.search(text, blocks[-1].end())
     return "" if source is None else registry_address(source[1])
 

@@ -7,11 +7,11 @@ from functools import cache
 from itertools import product
 
 from archlint.analysis.precautions.table import KEY, PrecautionTarget, find_precaution
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.fix import UNSPECIFIED, Precaution
 from archlint.knowledge.parsing import rows_of
 from archlint.production.parts import Part
-from archlint.common.records import dataclass, replace
 
 ADVISED_VALUE = "{value}"
 _MAX_DIGITS = 9

@@ -11,12 +11,13 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
+from archlint.common.records import replace
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, with_sentence
 from archlint.engine.live.instructions import is_reached
 from archlint.importers.reading.excerpts import excerpt_with_value
 from archlint.production.parts import Origin, SourceFile
-from archlint.common.records import replace
+lazy from archlint.importers.expanders.hcl.assignments import assignments_from
 
 _BLOCK = re.compile(r'^(\w++)[ \t]++"?+([\w-]*+)[^\r\n]*\{', re.MULTILINE)
 _LINE_END = re.compile(r"\r\n|\r|\n")
@@ -123,8 +124,6 @@ def _deciding_variables(origin: Origin, steps: Sequence[FixStep]) -> list[str]:
 
 def _assignments_to_change(block: Origin, steps: Sequence[FixStep]) -> list[Origin]:
     """Return the block's first assignment to the key of each step, if a variable there can help."""
-    from archlint.importers.expanders.hcl.assignments import assignments_from
-
     first: dict[FixStep, Origin] = {}
     if not steps:
         return []

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
+from archlint.common.records import replace
 from archlint.engine.live.errors import JoinError
 from archlint.engine.live.joining import JoinedManifest
 from archlint.importers.importing import Imported
 from archlint.manifest.layers import DEPLOYED, FROM
 from archlint.manifest.loading import load_document
 from archlint.manifest.text.reader import Document
-from archlint.common.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import link
 

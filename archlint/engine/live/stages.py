@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 
+from archlint.common.records import replace
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Report, ReportedFinding
@@ -26,7 +27,6 @@ from archlint.engine.system_checks import empty_system, run_file_checks
 from archlint.files.errors import UsageError
 from archlint.manifest.text.public_names import declared_names
 from archlint.production.model import deployed_names
-from archlint.common.records import replace
 from archlint.system.elements import Element, System
 
 

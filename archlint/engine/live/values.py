@@ -6,6 +6,7 @@ from functools import cached_property
 from typing import Any
 
 from archlint.analysis.limits.filling import read_settings
+from archlint.common.records import replace
 from archlint.importers import DEPLOYED
 from archlint.importers.importing import Imported
 from archlint.knowledge.catalogue import Catalogue
@@ -14,7 +15,6 @@ from archlint.manifest.manifest import Manifest
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.common.records import replace
 from archlint.system.elements import stated
 from archlint.system.fields import equal
 from archlint.system.workspace import link

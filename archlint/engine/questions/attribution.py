@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.places import concrete_path
 from archlint.engine.questions.specific import flows_behind, is_webhook
 from archlint.system.elements import Call, Datastore, Element, Path, Topic
-
-if TYPE_CHECKING:
-    from archlint.engine.running.outcomes import Raised
+lazy from archlint.engine.running.outcomes import Raised
 
 
 def answers_behind(raised: Raised, paths: Sequence[Path]) -> list[Path]:

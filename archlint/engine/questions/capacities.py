@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING
 
 from archlint.analysis.load.instances import most_runs
 from archlint.analysis.load.partitions.hot_keys import is_cached
@@ -12,9 +11,7 @@ from archlint.engine.questions.examples import Stake
 from archlint.engine.questions.wording import work_at
 from archlint.plugin import show
 from archlint.system.elements import Component, Path, Service, System
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.analyses import Analyses
 
 
 def needed_capacity(system: System, path: Path, analyses: Analyses) -> Stake | None:

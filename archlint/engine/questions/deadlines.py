@@ -4,21 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import islice
-from typing import TYPE_CHECKING
 
 from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.requests.slo_scope import is_best_effort
 from archlint.analysis.requests.started_work import work_started_by
 from archlint.analysis.values import Known
+from archlint.common.records import replace
 from archlint.engine.questions.wording import question_at
 from archlint.knowledge.questions import field_questions
-from archlint.common.records import replace
 from archlint.system.elements import Consume, System, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.engine.findings.results import Question
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.engine.findings.results import Question
 
 _MAX_FLOWS = 100
 """The work of each flow is followed apart, so only so many are asked about."""

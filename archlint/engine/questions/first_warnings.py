@@ -7,20 +7,17 @@ So each threshold is tried again, with an answer that is just on its safe side.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most
+from archlint.common.records import replace
 from archlint.engine.findings.places import concrete_path
 from archlint.engine.questions.attribution import answers_behind
 from archlint.engine.questions.example_values import unit_of
 from archlint.engine.questions.examples import Stake
 from archlint.plugin import INFO, Check, Trait, quantity
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.questions.gaps import CandidateAnswer
-    from archlint.engine.running.outcomes import Raised
-    from archlint.system.elements import Path
+lazy from archlint.engine.questions.gaps import CandidateAnswer
+lazy from archlint.engine.running.outcomes import Raised
+lazy from archlint.system.elements import Path
 
 _MOST_TRIALS = 2
 """One warning can replace another that begins even sooner."""

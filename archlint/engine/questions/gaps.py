@@ -7,11 +7,11 @@ from collections import defaultdict
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from functools import cache, cached_property
 from itertools import islice, starmap
-from typing import TYPE_CHECKING
 
 from archlint.analysis.memo import remembering
 from archlint.analysis.operations.derived_data import fills_again
 from archlint.analysis.technology import runs
+from archlint.common.records import dataclass, field, replace
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.places import concrete_path
@@ -33,7 +33,6 @@ from archlint.manifest.field_paths import FieldPathError, field_keys, first_key,
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.plugin import Check, Trait
-from archlint.common.records import dataclass, field, replace
 from archlint.system.elements import (
     NONE,
     Call,
@@ -47,11 +46,12 @@ from archlint.system.elements import (
     Topic,
     stated,
 )
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.engine.live.joining import JoinedManifest
-    from archlint.engine.questions.missing_users import MissingUser
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.engine.questions.deadlines import questions_on_deadlines
+lazy from archlint.engine.questions.missing_users import MissingUser, missing_users, missing_users_of
+lazy from archlint.engine.questions.plans import questions_on_plans
+lazy from archlint.engine.questions.scheduled_tasks import likely_schedulers
 
 _MAX_CANDIDATES = 100
 """Among at most this many components without a field, the question names the most important."""
@@ -350,8 +350,6 @@ class GapFinder:
         # Once the manifest answers a one-off question anywhere, it gets the lowest rank for the other places.
         is_rare = answer.is_asked_once and self._has_written(answer)
         if places and answer.field == "singleton":
-            from archlint.engine.questions.scheduled_tasks import likely_schedulers
-
             services, has_sign = likely_schedulers([element for element, _ in places], self._draft)
             places = [(element, path) for element, path in places if element in services]
             is_rare = not has_sign
@@ -505,8 +503,6 @@ class GapFinder:
         unexplained = [(service, topic) for topic in topics for service in _unexplained_users(topic)]
         if not unexplained or not self._codes_of_topics:
             return []
-        from archlint.engine.questions.missing_users import missing_users_of
-
         users = []
         missing_by_topic: dict[Topic, list[MissingUser]] = {}
         for service, topic in unexplained:
@@ -523,8 +519,6 @@ class GapFinder:
         """Return a question for each missing publisher, consumer or writer that nothing else reports."""
         if not self._codes_of_unused or not self._has_manifest or not _may_lack_users(self._system):
             return ()
-        from archlint.engine.questions.missing_users import missing_users
-
         # `_question_on_topics` asks about the first.
         already_asked = [missing for _, missing in self._likely_users[:1]]
         questions = []
@@ -550,16 +544,12 @@ class GapFinder:
         checks = [check for check in self._checks if check.code in missed_codes]
         if not checks:
             return ()
-        from archlint.engine.questions.plans import questions_on_plans
-
         return tuple(questions_on_plans(self._system, self._analyses, checks))
 
     def _questions_on_deadlines(self) -> tuple[Question, ...]:
         codes = [check.code for check in self._checks if check.asks == "slo.completion"]
         if not codes or not self._system.consumes:
             return ()
-        from archlint.engine.questions.deadlines import questions_on_deadlines
-
         return tuple(questions_on_deadlines(self._system, self._analyses, codes))
 
     def _question_on_load(self) -> Question | None:

@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.questions.wording import question_at, route_pattern, target_at
 from archlint.knowledge.questions import FieldQuestion, field_questions
 from archlint.manifest.field_paths import format_route
 from archlint.plugin import Finding, given
-from archlint.common.records import replace
 from archlint.system.elements import Path, System
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Question
-    from archlint.engine.running.outcomes import Raised
+lazy from archlint.engine.findings.results import Question
+lazy from archlint.engine.running.outcomes import Raised
 
 _NEED = FieldQuestion("need", "does {name} really depend on {target}?", "code or traces", "", "", 3, 3, "code")
 

@@ -3,27 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.memo import once
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.analysis.ownership import is_for_all_teams
 from archlint.analysis.requests.links import links_from
 from archlint.analysis.technology import keeps_objects, runs
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.questions.shown_consumers import shown_consumer
 from archlint.engine.questions.wording import question_at
 from archlint.knowledge.questions import FieldQuestion, field_questions
 from archlint.knowledge.words import word_list
 from archlint.manifest.field_paths import format_route
-from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Datastore, Dependency, Job, Service, System, Topic, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.engine.findings.results import Question
-    from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.engine.findings.results import Question
+lazy from archlint.engine.live.joining import JoinedManifest
 
 
 @dataclass(frozen=True, slots=True)

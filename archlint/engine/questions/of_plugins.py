@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
 from archlint.compat.plain_answers import value_and_explanation
 from archlint.engine.findings.answer_line import AnswerLine
@@ -11,9 +10,7 @@ from archlint.engine.findings.places import place_of_field, route_of
 from archlint.engine.findings.priority import priority
 from archlint.engine.findings.results import Question
 from archlint.manifest.text.credentials import without_credentials
-
-if TYPE_CHECKING:
-    from archlint.engine.running.outcomes import Raised
+lazy from archlint.engine.running.outcomes import Raised
 
 
 def questions_of_plugins(asked: Iterable[Raised]) -> Iterator[Question]:

@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.memo import once
+from archlint.common.records import NamedTuple, replace
 from archlint.engine.questions.specific import direct_senders
 from archlint.knowledge.questions import FieldQuestion, field_questions
 from archlint.plugin import Check, show
-from archlint.common.records import NamedTuple, replace
 from archlint.system.elements import Component, Element, Publish, Service, System
 from archlint.system.schedules import schedule_of
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.analysis.load.rates.offered_load import Load
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.growing.open_writes import open_writes
+lazy from archlint.analysis.load.rates.offered_load import Load
 
 LOAD_FIELDS = ("load.peak", "load.reads", "load.writes")
 
@@ -80,8 +78,6 @@ def _calls_without_access(system: System, analyses: Analyses, codes: Sequence[st
     for store in (*system.datastores.values(), *system.caches.values()):
         if not analyses.load.without_access(store):
             continue
-        from archlint.analysis.growing.open_writes import open_writes  # it imports all limits
-
         writes = open_writes(store, analyses.measures)
         if writes is not None and writes.rate > writes.most and writes.at.system is system:
             most = show(writes.most, "/s")

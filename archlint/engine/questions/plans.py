@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import may_have_limits, tier_in
+from archlint.common.records import replace
 from archlint.engine.questions.wording import question_at
 from archlint.knowledge.questions import FieldQuestion
 from archlint.plugin import Check, Trait, show
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.analysis.limits.comparison import Breach
-    from archlint.engine.findings.results import Question
-    from archlint.system.elements import Component, System
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.limits.comparison import Breach
+lazy from archlint.engine.findings.results import Question
+lazy from archlint.system.elements import Component, System
 
 _KIND_OF_LEVEL = {"hard": "hard", "quota": "quota", "beyond": "recommended"}
 _SYMBOLS = {"bytes": "B", "seconds": "s", "per_second": "/s", "bytes_per_second": "B/s", "fraction": "fraction"}

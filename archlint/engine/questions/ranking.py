@@ -7,20 +7,18 @@ from collections.abc import Callable, Container, Hashable, Iterable, Iterator, S
 from enum import IntEnum, auto
 from functools import cache, cached_property
 from itertools import chain, filterfalse, groupby, zip_longest
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import listed
+from archlint.common.records import NamedTuple, replace
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Question
 from archlint.engine.running.trial_budget import FOR_QUESTIONS, TrialBudget
 from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
 from archlint.manifest.field_paths import field_of, item_route, parent_of
-from archlint.common.phrases import listed
 from archlint.plugin import INFO
-from archlint.common.records import NamedTuple, replace
-
-if TYPE_CHECKING:
-    from archlint.engine.questions.gaps import CandidateAnswer, Gaps, MissedFieldQuestion
-    from archlint.engine.questions.trials import AnswerPlace, AnswerTrials, ConfirmedQuestion
+lazy from archlint.engine.questions.gaps import CandidateAnswer, Gaps, MissedFieldQuestion
+lazy from archlint.engine.questions.trials import AnswerPlace, AnswerTrials, ConfirmedQuestion
+lazy from archlint.engine.questions.wording import route_pattern
 
 _MAX_PLACES = 5
 """The most places that one question names."""
@@ -176,8 +174,6 @@ class Questions(LazyRows[Question]):
 
     def _ranked(self, candidates: Sequence[CandidateAnswer]) -> tuple[Question, ...]:
         """Try these candidates, and return their questions and those that need no trial, the most important first."""
-        from archlint.engine.questions.wording import route_pattern
-
         trials = self._trials()
 
         # A likely risk whose trial didn't fit the budget still leads among the fields that checks missed.

@@ -4,16 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import behaves, known_technology, technology_of
-from archlint.knowledge.words import word_list, word_set
 from archlint.common.name_words import words_of_name
+from archlint.knowledge.words import word_list, word_set
 from archlint.system.elements import Element, Service
-
-if TYPE_CHECKING:
-    from archlint.engine.live.joining import JoinedManifest
-    from archlint.production.programs import Program
+lazy from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.importers.drafting.technologies import is_known_tool
+lazy from archlint.production.programs import Program
 
 _CRON_EXPRESSION = re.compile(r"(?=.*\*)[\d*?/,-]+(?: [\w*?/,#-]+){4,5}|@(?:hourly|daily|weekly|monthly|every .+)")
 _MAX_LENGTH = 2_000
@@ -39,9 +37,6 @@ def _is_application(service: Service, draft: JoinedManifest | None) -> bool:
         return not _is_product(technology_of(service) or service.name)
     if programs[0].component in draft.production.built_here:
         return True
-    # Imported here: a run without deployment files loads no importers.
-    from archlint.importers.drafting.technologies import is_known_tool
-
     return not _is_product(programs[0].image) and not is_known_tool(service.name, programs[0].image)
 
 

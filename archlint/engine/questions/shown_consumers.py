@@ -5,19 +5,16 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING
 
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.words import word_set
-from archlint.common.name_words import words_of_name
 from archlint.production.identity import KUBERNETES
-from archlint.common.records import dataclass
 from archlint.system.elements import Service, Topic
-
-if TYPE_CHECKING:
-    from archlint.engine.live.joining import JoinedManifest
-    from archlint.production.objects import Object
-    from archlint.production.resources import Resource
+lazy from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.production.objects import Object
+lazy from archlint.production.resources import Resource
 
 _SCALERS = ("ScaledObject.keda.sh", "ScaledJob.keda.sh")
 _Setting = tuple[str, str]

@@ -9,9 +9,9 @@ from archlint.analysis.load.consumers import parallelism
 from archlint.analysis.load.instances import zones
 from archlint.analysis.operations.derived_data import fills_again
 from archlint.analysis.requests.units import request_makes
+from archlint.common.name_words import words_of_name
 from archlint.knowledge.questions import OrdinaryAnswer
 from archlint.knowledge.words import word_set
-from archlint.common.name_words import words_of_name
 from archlint.system.elements import (
     NONE,
     Cache,

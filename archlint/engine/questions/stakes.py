@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.engine.questions.example_values import unit_of
 from archlint.engine.questions.examples import Stake
 from archlint.engine.questions.wording import is_about_a_row, label_at, name_at, target_at, target_in_words, work_at
 from archlint.plugin import quantity, show
 from archlint.system.elements import Call, Element, Path
 from archlint.system.naming import name_flows
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.knowledge.questions import OrdinaryAnswer
-    from archlint.plugin import Finding
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.knowledge.questions import OrdinaryAnswer
+lazy from archlint.plugin import Finding
 
 ONE_KEY = Stake("Each key maps to one partition, so adding partitions doesn't help a hot key.")
 """What is at stake where no limit of a partition is known."""

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import catalogue_of, states_technology
+from archlint.common.records import NamedTuple, replace
 from archlint.engine.questions.wording import question_at
 from archlint.knowledge.questions import FieldQuestion
 from archlint.knowledge.words import word_set
-from archlint.common.records import NamedTuple, replace
 from archlint.system.elements import Component
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Question
-    from archlint.knowledge.technology import Technology
+lazy from archlint.engine.findings.results import Question
+lazy from archlint.knowledge.technology import Technology
 
 _KINDS = {
     "brokers": ("broker", "cache", "datastore"),

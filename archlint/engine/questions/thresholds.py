@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.formulas.thresholds import at_most, exceeds
 from archlint.analysis.growing.open_ceilings import OpenCeiling, OpenCeilings
 from archlint.analysis.load.consumers import consumer_concurrency, rate_in_group
@@ -12,9 +10,7 @@ from archlint.engine.findings.places import concrete_path
 from archlint.engine.questions.examples import Stake
 from archlint.plugin import show
 from archlint.system.elements import Component, Consume, Path, Topic
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.analyses import Analyses
 
 
 def condition_of(ceiling: OpenCeiling) -> str:

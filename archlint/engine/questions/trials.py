@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property, partial
-from typing import TYPE_CHECKING
 
 from archlint.analysis.duplicates.harm import harm_of_call
 from archlint.analysis.duplicates.second_runs import runner_of
 from archlint.analysis.load.key_names import parts_of
 from archlint.analysis.memo import remembering
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Question, ReportedFinding
 from archlint.engine.questions.answered import is_out_of_reach
@@ -29,18 +29,15 @@ from archlint.engine.running.worse import Size, is_worse
 from archlint.engine.trials import LinkedManifests, run_named_checks
 from archlint.knowledge.questions import RISKS, OrdinaryAnswer, field_questions, ordinary_answers
 from archlint.manifest.field_paths import format_route
-from archlint.manifest.text.reader import read
+from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import TreeCopy
 from archlint.plugin import INFO, WARNING, Check, Severity, Trait
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Call, Component, Consume, Element, External, Job, Path, System, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.questions.gaps import CandidateAnswer
-    from archlint.engine.running.outcomes import Outcomes, Raised
-    from archlint.manifest.text.reader import Document
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.engine.configuration.settings import SettingsOf
+lazy from archlint.engine.questions.gaps import CandidateAnswer
+lazy from archlint.engine.questions.thresholds import thresholds_in
+lazy from archlint.engine.running.outcomes import Outcomes, Raised
 
 
 @dataclass(frozen=True, slots=True)
@@ -314,8 +311,6 @@ class AnswerTrials:
 
     def _thresholds(self, file: str) -> Mapping[Path, Stake | None]:
         """Return the threshold for each partition limit that depends on an unset field, keyed by that field's path."""
-        from archlint.engine.questions.thresholds import thresholds_in
-
         if file not in self._thresholds_by_file:
             analyses = self._link(self._document_of(file)).analyses
             with remembering():

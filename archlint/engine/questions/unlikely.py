@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.duplicates.resending import resend_of
 from archlint.analysis.duplicates.second_runs import runner_of
@@ -15,11 +13,10 @@ from archlint.analysis.timing.slow_targets import time_waited
 from archlint.analysis.values import Known
 from archlint.engine.questions.wording import key_name_at
 from archlint.system.elements import Call, Consume, Element, External, Path, Service, System, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.engine.questions.examples import Stake
-    from archlint.knowledge.questions import OrdinaryAnswer
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.formulas.skew import hottest_share
+lazy from archlint.engine.questions.examples import Stake
+lazy from archlint.knowledge.questions import OrdinaryAnswer
 
 _MARGIN = 2
 """A threshold is out of reach if it is this many times what the declared facts suggest."""
@@ -95,8 +92,6 @@ def _is_unlikely_share(system: System, path: Path, threshold: float) -> bool:
     # One tenant, status or date can outweigh any number of others. Plain IDs follow Zipf's law at worst.
     if not cardinality or any(part.kind != "id" for part in parts_of(key_name)):
         return False
-    from archlint.analysis.formulas.skew import hottest_share
-
     worst_share = hottest_share(cardinality, exponent=1.0)
     return threshold > _MARGIN * worst_share
 

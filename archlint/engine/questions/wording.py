@@ -18,6 +18,7 @@ from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.system.elements import Element, Path, Service, System, stated
+lazy from archlint.engine.questions.same_facts import first_spelling
 
 _ANY_KEY = "key (such as a tenant or a date)"
 _ANY_ROW = "row (such as a counter or a balance)"
@@ -57,8 +58,6 @@ def question_at(
     system: System, path: Path, words: FieldQuestion, reach: int, codes: Iterable[str] = (), count: int = 1
 ) -> Question:
     """Return the question for the field at `path`, with the names of its component and target in the wording."""
-    from archlint.engine.questions.same_facts import first_spelling  # most changes raise no question
-
     document = system.document
     name = _name_in_words(system, path)
     target = target_in_words(system, path)

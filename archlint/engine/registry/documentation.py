@@ -5,9 +5,9 @@ from __future__ import annotations
 import inspect
 import re
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.manifest_errors import ManifestError
 from archlint.plugin import Check
-from archlint.common.records import dataclass
 
 SECTIONS = ("What it finds", "Why it matters", "At 3 AM", "How to fix", "When it is wrong", "Sources")
 EXAMPLES = ("Risky", "Safe")

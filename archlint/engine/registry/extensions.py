@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from archlint.common.records import replace
 from archlint.engine.findings.results import Fault
 from archlint.engine.registry.schema_problems import JsonSchemaValidator
 from archlint.manifest.loading import Loaded, without_secrets
 from archlint.manifest.text.problems import Path, Problem
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.registry.plugins import EntryPoint
-    from archlint.engine.registry.registry import Registry
-    from archlint.system.extension import Extension
+lazy from archlint.engine.registry.plugins import EntryPoint
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.system.extension import Extension
 
 
 def validate_blocks(files: Sequence[Loaded], registry: Registry) -> tuple[list[Loaded], tuple[Fault, ...]]:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
-from archlint.manifest.fast_path.compiled import MODELS
 from archlint.common.phrases import did_you_mean
+from archlint.manifest.fast_path.compiled import MODELS
 
 Plans = tuple[Any, ...]
 """The types that a place may hold, as `manifest.compiled` describes them. The language may allow several."""

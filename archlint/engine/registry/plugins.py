@@ -14,6 +14,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from types import ModuleType
 from typing import Any
+lazy from importlib.util import find_spec
 
 from archlint.common.records import dataclass
 from archlint.version import BUILT_IN, PLUGIN_API
@@ -118,8 +119,6 @@ def _version_from_pkg_info(metadata: Path) -> str:
 
 def configuration_of(entry: EntryPoint) -> str | None:
     """Return the path of the configuration in the plugin's package, or None. This runs none of its code."""
-    from importlib.util import find_spec
-
     spec = find_spec(entry.package) if entry.package else None
     folders = spec.submodule_search_locations if spec else None
     paths = (os.path.abspath(os.path.join(folder, CONFIGURATION)) for folder in folders or ())

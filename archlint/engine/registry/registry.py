@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import partial
 
+from archlint.common.phrases import closest_name
+from archlint.common.records import dataclass, field, replace
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES, MANIFEST_ERRORS, ManifestError
 from archlint.engine.findings.results import Fault, Rule
 from archlint.engine.registry.plugins import EntryPoint
-from archlint.system.extension import Extension
-from archlint.common.phrases import closest_name
 from archlint.plugin import Check
-from archlint.common.records import dataclass, field, replace
+from archlint.system.extension import Extension
 from archlint.version import BUILT_IN
 
 

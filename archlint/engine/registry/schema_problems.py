@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+lazy from jsonschema import Draft202012Validator
+lazy from jsonschema.exceptions import best_match
+lazy from jsonschema.protocols import Validator
+lazy from jsonschema.validators import validator_for
+lazy from referencing import Registry
+
+from archlint.common.phrases import did_you_mean
 from archlint.engine.findings.manifest_errors import SCHEMA_VIOLATION
 from archlint.manifest.text.problems import On, Path, Problem
-from archlint.common.phrases import did_you_mean
-
-if TYPE_CHECKING:
-    from jsonschema.protocols import Validator
 
 
 class JsonSchemaValidator:
@@ -20,11 +24,6 @@ class JsonSchemaValidator:
     """
 
     def __init__(self, schema: Mapping[str, Any]) -> None:
-        # Not at the top: to import it takes longer than a small run.
-        from jsonschema import Draft202012Validator
-        from jsonschema.validators import validator_for
-        from referencing import Registry
-
         schema_dict = dict(schema)
         validator_class = validator_for(schema_dict, default=Draft202012Validator)
         validator_class.check_schema(schema_dict)
@@ -39,8 +38,6 @@ class JsonSchemaValidator:
 
 def _most_relevant_error(error: Any) -> Any:
     """Return the error of the schema alternative that the user most likely meant, or else the error itself."""
-    from jsonschema.exceptions import best_match
-
     return best_match([error])
 
 
@@ -90,8 +87,6 @@ _TYPE_NAMES = {
 
 def _unexpected_keys(error: Any) -> list[str]:
     """Return the keys of the invalid mapping that its schema does not allow."""
-    import re
-
     properties = error.schema.get("properties", {})
     patterns = error.schema.get("patternProperties", {})
     return [

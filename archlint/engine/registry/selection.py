@@ -7,15 +7,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.files.errors import UsageError
 from archlint.plugin import Check
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.engine.registry.registry import Registry
+lazy from archlint.engine.registry.registry import MANIFEST_ERRORS, Registry
 
 ALL = "ALL"
 CORE = "CORE"
@@ -144,8 +141,6 @@ def selector_problem(selector: str, registry: Registry) -> str | None:
     """Return an error message with a suggestion if the selector matches no check. Otherwise return None."""
     if selector in (ALL, CORE) or registry.find(selector) or registry.find_rule(selector):
         return None
-    from archlint.engine.registry.registry import MANIFEST_ERRORS
-
     codes = (*(check.code for check in registry.checks), *MANIFEST_ERRORS)
     if re.match(_PREFIX, selector) and any(code.startswith(selector) for code in codes):
         return None

@@ -3,22 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.notes import SETUP, Note
+from archlint.common.phrases import listed
+from archlint.common.records import replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import FindingRemark, Report, ReportedFinding, with_remarks
 from archlint.engine.registry.selection import ALL, CORE, best_selector_weight, selector_weight
 from archlint.engine.reporting.causes import recount_findings
-from archlint.common.notes import SETUP, Note
-from archlint.common.phrases import listed
 from archlint.plugin import WARNING, Check, Trait
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import Settings, SettingsOf
-    from archlint.engine.registry.registry import Registry
-    from archlint.engine.request import Request
-    from archlint.files.discovery import Source
+lazy from archlint.engine.configuration.settings import Settings, SettingsOf
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.engine.request import Request
+lazy from archlint.files.discovery import Source
 
 _FindingKey = tuple[str, str, str]
 _MOST_NAMED = 4

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import lru_cache
 
+from archlint.common.records import replace
 from archlint.engine.findings.places import concrete_path
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative
 from archlint.engine.reporting.precautions import precautions_of
@@ -15,8 +16,10 @@ from archlint.manifest.field_paths import format_route, parse_route, resolve
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, leaves, value_at
 from archlint.plugin import NONE, Check, Element, Finding
-from archlint.common.records import replace
 from archlint.system.elements import Outside
+lazy from archlint.compat.plain_remedies import fields_with_values, is_fragment, read_fix, with_named_edits
+lazy from archlint.manifest.overrides import OverrideError, flow, parse_value
+lazy from archlint.manifest.text import writing
 
 _BUILT_IN_CHECKS = "archlint.checks."
 
@@ -38,8 +41,6 @@ def alternatives_of(finding: Finding, check: Check) -> list[ReportedAlternative]
 
 def _foreign_alternatives(finding: Finding) -> Iterator[ReportedAlternative]:
     """Yield the alternatives of a plugin's or custom rule's finding. Edits are inferred from a plain-text remedy."""
-    from archlint.compat.plain_remedies import fields_with_values, is_fragment, read_fix, with_named_edits
-
     is_guessed = isinstance(finding.remedy, str)
     fix = with_named_edits(read_fix(finding) if is_guessed else as_fix(finding.remedy))
     for alternative in fix.alternatives:
@@ -71,8 +72,6 @@ def file_alternatives_of(finding: Finding, check: Check) -> tuple[ReportedAltern
     with_text = [alternative for alternative in fix.alternatives if alternative.text]
     if has_built_in_fixes(check):
         return tuple(ReportedAlternative(alternative.text) for alternative in with_text)
-    from archlint.compat.plain_remedies import is_fragment
-
     return tuple(
         ReportedAlternative(alternative.text, is_fragment=is_fragment(alternative, fix)) for alternative in with_text
     )
@@ -112,17 +111,13 @@ def _with_item(existing: object, item: str) -> str:
     """Return a list in brackets: the existing items or single value, followed by the new item."""
     if existing in (ABSENT, NONE):
         return f"[{item}]"
-    from archlint.manifest.text.writing import flow
-
     items = existing if isinstance(existing, list) else [existing]
-    return f"[{', '.join([*map(flow, items), item])}]"
+    return f"[{', '.join([*map(writing.flow, items), item])}]"
 
 
 @lru_cache(maxsize=256)
 def _leaves_of(key: str | int, mapping: str) -> list[tuple[Path, str]]:
     """Return each value in a mapping that is written in braces, with the keys that lead to it."""
-    from archlint.manifest.overrides import OverrideError, flow, parse_value
-
     try:
         return [(path, flow(value)) for path, value in leaves((), parse_value(key, mapping))]
     except OverrideError:  # its trial reports that

@@ -6,8 +6,9 @@ import datetime
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, overload
+from typing import overload
 
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.fingerprint import ADDRESS_VERSION, fingerprint, fingerprints
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.places import Located, concrete_path, locate, place_of_field, route_of
@@ -42,14 +43,14 @@ from archlint.manifest.field_paths import Ordinals, format_route
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.problems import Place, Problem
 from archlint.plugin import Call, Check, Component, Consume, Element, Finding, Publish, Related, System
-from archlint.common.records import dataclass, replace
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import Workspace
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.running.file_checks import FileSubject
-    from archlint.production.findings import FileFinding
+lazy from archlint.compat.plain_messages import quoted_in
+lazy from archlint.engine.configuration.settings import SettingsOf
+lazy from archlint.engine.reporting.replaced_settings import without_replaced_settings
+lazy from archlint.engine.running.file_checks import FilePlace, FileSubject
+lazy from archlint.importers.reading.excerpts import excerpt_with_value
+lazy from archlint.production.findings import CautionedFinding, FileFinding
 
 _MANIFEST_KEY = re.compile(r"(?<![^\r\n])[\s{]{0,4}[\"']?(?:archlint|system|services|datastores)[\"']?\s{0,4}:")
 _DOUBLED_NAME = re.compile(r"(?<![\w.`\[-])([\w.-]{1,200})/\1(?![\w`\]-]|\.\w)")
@@ -302,8 +303,6 @@ def _to_reported_finding(raised: Raised) -> ReportedFinding:
         former_key=finding.former_key,
     )
     for configured in _configured_components(finding.at):
-        from archlint.engine.reporting.replaced_settings import without_replaced_settings
-
         reported = without_replaced_settings(reported, configured)
     return reported
 
@@ -322,8 +321,6 @@ def report_file_finding(raised: Raised, known_names: Iterable[str]) -> ReportedF
 
     Such a finding is about an object, a resource or a change. `known_names` are the other names that it may mention.
     """
-    from archlint.engine.running.file_checks import FilePlace, FileSubject
-
     check = raised.check
     finding = raised.finding
     subject = finding.at
@@ -363,8 +360,6 @@ def report_file_finding(raised: Raised, known_names: Iterable[str]) -> ReportedF
         reported = _with_file_details(reported, subject.finding, check)
         ordinal = subject.ordinal
     if origin and subject.address and not reported.is_removed:
-        from archlint.importers.reading.excerpts import excerpt_with_value
-
         printed = {reported.component, subject.address.name, *reported.quoted}
         reported = replace(reported, excerpt=excerpt_with_value(origin, printed))
     return redact_file_finding(_with_file_identity(reported, subject, ordinal), check, known_names)
@@ -372,12 +367,8 @@ def report_file_finding(raised: Raised, known_names: Iterable[str]) -> ReportedF
 
 def _with_file_details(reported: ReportedFinding, finding: FileFinding, check: Check) -> ReportedFinding:
     """Return the reported finding with a file finding's related places, quotes, precautions and `is_removed`."""
-    from archlint.production.findings import CautionedFinding
-
     quoted = finding.quoted
     if not quoted and not has_built_in_fixes(check):
-        from archlint.compat.plain_messages import quoted_in
-
         quoted = quoted_in(finding.message)
     if isinstance(finding, CautionedFinding):
         first, *others = reported.alternatives

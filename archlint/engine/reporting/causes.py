@@ -9,20 +9,19 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import abridged
+from archlint.common.records import replace
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Cause, FindingRemark, RelatedPlace, ReportedFinding, Summary
 from archlint.manifest.field_paths import field_of, item_of, item_route, route_below
-from archlint.common.phrases import abridged
 from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic
 from archlint.production.identity import KUBERNETES
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.places import Located
-    from archlint.engine.running.outcomes import Raised
-    from archlint.manifest.text.problems import Place
+lazy from archlint.engine.findings.places import Located, concrete_path, route_of
+lazy from archlint.engine.registry.registry import is_built_in
+lazy from archlint.engine.running.outcomes import Raised
+lazy from archlint.manifest.text.problems import Place
+lazy from archlint.production.naming import name_address
 
 _TARGET_CAUSE_PREFIX = "target."
 """Starts the causes that all callers of one dependency share. They pass from a repeat to its main finding."""
@@ -52,8 +51,6 @@ _RepeatFilter = Callable[[ReportedFinding, ReportedFinding], bool]
 
 def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
     """Return the keys of the causes that a finding may share with other findings."""
-    from archlint.engine.findings.places import route_of
-
     check = raised.check
     finding = raised.finding
     system = finding.at.system.name
@@ -63,8 +60,6 @@ def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
     )
     if raised.unproven or not check.harm:
         return tuple(causes)
-    from archlint.engine.registry.registry import is_built_in
-
     # The checks of plug-ins and rule files share only the causes that they declare.
     if not is_built_in(check):
         return (*causes, *_declared_causes(raised))
@@ -76,8 +71,6 @@ def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
 
 def _causes_by_location(raised: Raised, located: Located) -> list[Cause]:
     """Return cause keys for the finding's field or link, and for each line that supplies its value."""
-    from archlint.engine.findings.places import concrete_path
-
     finding = raised.finding
     system = finding.at.system
     causes: list[Cause] = []
@@ -284,8 +277,6 @@ def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> 
     Return "" if that is also the place of the finding.
     """
     if repeat.address is not None and (repeat.address.format != KUBERNETES or not repeat.component):
-        from archlint.production.naming import name_address
-
         return "" if repeat.address == finding.address else name_address(repeat.address)
     if repeat.component != finding.component:
         return f"'{repeat.component}'" if repeat.component else ""

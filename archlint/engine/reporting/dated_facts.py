@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.operations.support import support_of, technologies_with_support
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import running
 from archlint.knowledge.dates import END_OF_SUPPORT, READ_BY, REGISTRY_MODULES, REMOVED_APIS, WITHDRAWN_IMAGES
 from archlint.plugin import Check, Component, System
-
-if TYPE_CHECKING:
-    from archlint.production.model import Production
+lazy from archlint.production.certainty import Guess
+lazy from archlint.production.model import Production
 
 
 def dated_facts_used(system: System, production: Production | None, checks: Iterable[Check]) -> set[str]:
@@ -42,8 +40,6 @@ def _has_support_dates(component: Component, listed: set[str]) -> bool:
 
 
 def _facts_for_files(production: Production) -> Iterator[str]:
-    from archlint.production.certainty import Guess  # a plain manifest needs nothing from that package
-
     if production.objects:
         yield REMOVED_APIS
     if production.workloads or any(program.image for program in production.programs):

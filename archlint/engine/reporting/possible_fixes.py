@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.operations.settable import can_be_set
 from archlint.analysis.technology import known_technology
-from archlint.fix import Alternative, FieldEdit, Fix, capitalised
 from archlint.common.records import replace
+from archlint.fix import Alternative, FieldEdit, Fix, capitalised
 from archlint.system.elements import Element, stated
-
-if TYPE_CHECKING:
-    from archlint.engine.running.outcomes import Outcomes, Raised
+lazy from archlint.engine.running.outcomes import Outcomes, Raised
 
 Settable = dict[tuple[Element, str], bool]
 """Whether each field can be set. At a hub, the Fix of each caller edits the same calls."""

@@ -5,13 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.precautions.table import UNSET, find_precaution, may_have_row, rows_by_field
+from archlint.common.records import NamedTuple
 from archlint.engine.findings.places import concrete_path
 from archlint.fix import UNSPECIFIED, Alternative, FieldEdit, Precaution, distinct_precautions
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import leaves
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Element
+lazy from archlint.analysis.precautions.state import comparable, current_value, edited_component, table_field, target_of
+lazy from archlint.manifest.overrides import OverrideError, parse_value
+lazy from archlint.manifest.text.short_forms import long_form_at
 
 
 class EditedValue(NamedTuple):
@@ -34,8 +37,6 @@ def precautions_of(alternative: Alternative, place: Element) -> tuple[Precaution
 
 
 def _precautions_for(value: EditedValue) -> Iterator[Precaution]:
-    from archlint.analysis.precautions.state import current_value, target_of
-
     system = value.element.system
     route = format_route(value.path, system.document.data, system.ordinals)
     # A row for `backup` also covers `backup.retention`.
@@ -48,8 +49,6 @@ def _precautions_for(value: EditedValue) -> Iterator[Precaution]:
 
 def edited_values(edit: FieldEdit, place: Element) -> Iterator[EditedValue]:
     """Yield each single value that an edit sets on a component, topic, call, consumer or publisher."""
-    from archlint.analysis.precautions.state import comparable, edited_component, table_field
-
     element = edit.at or place
     component = edited_component(element)
     if component is None or edit.from_top:
@@ -62,9 +61,6 @@ def edited_values(edit: FieldEdit, place: Element) -> Iterator[EditedValue]:
 
 def _single_values(path: Path, text: str) -> Iterator[tuple[Path, object]]:
     """Parse an edit's value, expand any short form, and yield each leaf with its path. "" means `UNSET`."""
-    from archlint.manifest.overrides import OverrideError, parse_value
-    from archlint.manifest.text.short_forms import long_form_at
-
     if text in ("", UNSPECIFIED):
         yield path, text or UNSET
         return

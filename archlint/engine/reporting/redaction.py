@@ -9,13 +9,15 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import cache, partial
 from itertools import chain
 
+from archlint.common.records import replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import ReportedAlternative, ReportedFinding
 from archlint.engine.reporting.alternatives import has_built_in_fixes
 from archlint.manifest.text.reader import Document
 from archlint.plugin import Check, System
-from archlint.common.records import replace
+lazy from archlint.manifest.text.credentials import HIDDEN, credentials_in, names_a_secret, without_credentials
+lazy from archlint.manifest.text.public_names import PublicNames, declared_names, texts_in
 
 _CREDENTIAL_MARKERS = (
     "://", "pass", "pwd", "pw ", "pw=", "pw:", "secret", "token", "credential", "bearer", "basic ", "sig=", "key=",
@@ -42,9 +44,6 @@ def may_quote_credentials(texts: Iterable[str]) -> bool:
 
 def hiding_secrets_of(data: object) -> Hide:
     """Return a function that hides, in any text, the credentials among the keys and values of this data."""
-    from archlint.manifest.text.credentials import HIDDEN, credentials_in, names_a_secret, without_credentials
-    from archlint.manifest.text.public_names import texts_in
-
     replacements = {}
     for value in set(texts_in(data, cache(names_a_secret))):  # most keys occur many times
         for secret in credentials_in(value):
@@ -64,8 +63,6 @@ def hiding_secrets_of(data: object) -> Hide:
 
 def manifest_redactor(systems: Collection[System], checks: Iterable[Check], documents: Sequence[Document]) -> Redact:
     """Return a function that removes credentials from the findings about these systems and manifests."""
-    from archlint.manifest.text.public_names import PublicNames, declared_names
-
     data = [system.document.data for system in systems]
     hide_in_fix = hiding_secrets_of(data)
     written = [[document.data, document.extensions] for document in documents]
@@ -86,8 +83,6 @@ def manifest_redactor(systems: Collection[System], checks: Iterable[Check], docu
 
 def redact_file_finding(finding: ReportedFinding, check: Check, known_names: Iterable[str]) -> ReportedFinding:
     """Return the finding of a file check without credentials. `known_names` are those that it may mention."""
-    from archlint.manifest.text.public_names import PublicNames
-
     address = finding.address
     own_names = (address.scope, address.name) if address else ()
     names = PublicNames(chain(own_names, known_names), [*own_names, *finding.quoted])
@@ -154,8 +149,6 @@ def redact_assumptions(texts: Iterable[str], systems: Iterable[System]) -> tuple
 
     Routes of elements are public, so that `services.auth = {...}` isn't mistaken for a secret.
     """
-    from archlint.manifest.text.credentials import without_credentials
-
     groups = (group for system in systems for group in (system.components, system.topics, system.flows))
     routes = {route_of(element) for group in groups for element in group.values()}
     return tuple(without_credentials(text, is_public=lambda name: name[1] in routes) for text in texts)

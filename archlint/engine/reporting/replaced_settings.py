@@ -10,11 +10,12 @@ from math import isclose
 
 from archlint.analysis.limits.configured_fields import numeric_settings
 from archlint.analysis.no_effect.written import is_handwritten
+from archlint.common.records import replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding
 from archlint.manifest.field_paths import key_route
 from archlint.plugin import Component, quantity, stated
-from archlint.common.records import replace
+lazy from archlint.analysis.no_effect.overridden_settings import ROUNDING
 
 
 def without_replaced_settings(finding: ReportedFinding, component: Component) -> ReportedFinding:
@@ -56,8 +57,6 @@ def _replaced_keys(component: Component, values: Mapping[str, str]) -> Iterator[
 
 
 def _is_close(value: str, number: float) -> bool:
-    from archlint.analysis.no_effect.overridden_settings import ROUNDING
-
     try:
         return isclose(quantity(value), number, rel_tol=ROUNDING)
     except ValueError:  # a word such as `unlimited`

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.settings.switches import SwitchSetting, switched_off
 from archlint.fix import Alternative, FieldEdit, Fix
 from archlint.manifest.field_paths import first_key
 from archlint.plugin import Component, Element, stated
-
-if TYPE_CHECKING:
-    from archlint.knowledge.technology import Safeguard
+lazy from archlint.knowledge.technology import Safeguard
 
 _STANDBY = re.compile(r"^failover\b.*automatic: true|^replication\b.*mode: sync")
 """Edits, as `field: value`, that declare a standby which takes over."""

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import platforms_of, running, technology_of, tier_of
 from archlint.engine.findings.results import UnknownLimits
 from archlint.plugin import show
 from archlint.system.elements import Component, Datastore, External, System, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.limits.uncompared import part_ceilings, uncompared_settings
 
 
 def uncompared_ceilings(system: System, analyses: Analyses, multiple: float = 1.0) -> Iterator[str]:
@@ -23,8 +21,6 @@ def uncompared_ceilings(system: System, analyses: Analyses, multiple: float = 1.
         is_provider = isinstance(component, External) and technology_of(component) is not None
         if not (is_provider or stated(component.spec, "settings")) or not analyses.load.at_least(component):
             continue
-        from archlint.analysis.limits.uncompared import part_ceilings, uncompared_settings
-
         for part, saturating_share, limit_rate in part_ceilings(component, analyses.measures):
             if saturating_share < multiple:
                 allowed = "" if limit_rate is None else f" of {show(limit_rate, '/s')}"

@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING
 
-from archlint.plugin import INFO, Trait
 from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.running.outcomes import Outcomes, Raised
-    from archlint.system.elements import System
+from archlint.plugin import INFO, Trait
+lazy from archlint.engine.configuration.settings import SettingsOf
+lazy from archlint.engine.running.outcomes import Outcomes, Raised
+lazy from archlint.system.elements import System
 
 
 def with_offers_as_info(outcomes: Outcomes, has_teams: bool, settings_of: SettingsOf) -> Outcomes:

@@ -9,8 +9,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from archlint.engine.registry.field_types import ITEM
 from archlint.common.records import NamedTuple
+from archlint.engine.registry.field_types import ITEM
 
 _TOKEN = re.compile(
     r"""(?P<text>[rRbB]{0,2}(?:"(?>(?:[^"\\\n]|\\.)*)"?|'(?>(?:[^'\\\n]|\\.)*)'?))"""

@@ -6,12 +6,12 @@ import math
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from archlint.common.records import dataclass
 from archlint.engine.registry.field_types import ITEM, Plans, unit_of
 from archlint.engine.rule_files.expressions import Expression, RuleFailed, StatedAbsent
 from archlint.engine.rule_files.schema import SECTION_KEYS
 from archlint.engine.rule_files.values import Environment
 from archlint.plugin import Check, Element, Evidence, Finding, NotApplicable, Options, Severity, Unknown, show
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,14 +10,14 @@ from contextlib import suppress
 from types import ModuleType
 from typing import Any
 
+from archlint.common.phrases import did_you_mean
+from archlint.common.records import dataclass
 from archlint.engine.registry.field_types import ITEM, Plans, unknown_field
 from archlint.engine.rule_files.chains import Chain, Token, chains_of, tokenize, with_pulse
 from archlint.engine.rule_files.values import Environment
 from archlint.engine.running.time_limit import TimedOut, has_timed_out
 from archlint.files.errors import UsageError
-from archlint.common.phrases import did_you_mean
 from archlint.plugin import NONE, Unknown, quantity
-from archlint.common.records import dataclass
 
 LIBRARY = "common-expression-language"
 """What the extra `rules` installs. Advice names this: the package `archlint` of a public index is not ours."""

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from archlint.common.phrases import did_you_mean
+from archlint.common.records import dataclass
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.engine.registry.field_types import ITEM, Plans, names, step, variables
 from archlint.engine.registry.plugins import EntryPoint
@@ -19,14 +21,10 @@ from archlint.files.errors import UsageError
 from archlint.files.files import Files
 from archlint.files.tree import DISK
 from archlint.manifest.field_paths import FieldPathError, parse_route
+from archlint.manifest.text.problems import Path as Steps
 from archlint.manifest.text.problems import Place, Problem
 from archlint.manifest.text.reader import Document, read
-from archlint.common.phrases import did_you_mean
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.manifest.text.problems import Path as Steps
-    from archlint.plugin import Check
+lazy from archlint.plugin import Check
 
 _NO_RULES = "a rule file must be a mapping with a `rules` list"
 

@@ -4,16 +4,14 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Callable, Iterable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.load.instances import fewest, greatest, zones
 from archlint.analysis.values import Unknown, require
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.system.elements import Call, Component, Consume, Element, Flow, Outside, Publish, Topic
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.plugin import Options
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.plugin import Options
 
 Values = dict[str, Any]
 

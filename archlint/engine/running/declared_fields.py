@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from archlint.common.phrases import did_you_mean
 from archlint.engine.registry.field_types import ITEM, SELECTABLE, Plans, names, plans_of, step
 from archlint.manifest.field_paths import field_keys
-from archlint.common.phrases import did_you_mean
 from archlint.plugin import Check
 from archlint.system.elements import ATTRIBUTES
 

@@ -7,8 +7,9 @@ import os
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
+lazy from traceback import walk_tb
 
+from archlint.common.records import dataclass, replace
 from archlint.engine.registry.registry import is_built_in
 from archlint.engine.running.deferral import load_check
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, IN_FILES
@@ -20,10 +21,7 @@ from archlint.production.findings import FileFinding
 from archlint.production.identity import Address
 from archlint.production.model import Production
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.analyses import Analyses
 
 
 class FileSubject(Element):
@@ -145,8 +143,6 @@ def _errors_without_text(check: Check) -> Iterator[None]:
     except Unknown, NotApplicable, CheckError:
         raise
     except (Exception, SystemExit) as error:
-        from traceback import walk_tb
-
         location = ""
         for frame, line in walk_tb(error.__traceback__):
             if frame.f_globals.get("__name__") == check.module:

@@ -10,11 +10,11 @@ from archlint.analysis.load.rates.messages import may_be_for_batch, messages_in_
 from archlint.analysis.load.rates.pace import calls_per_request
 from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.values import Known
+from archlint.common.records import replace
 from archlint.engine.running.outcomes import Raised
 from archlint.engine.running.readings import with_assumption
 from archlint.fix import Fix, Remedy, as_fix, implied_edit, in_lower_case, manual_step, quoted_edit
 from archlint.plugin import INFO, WARNING, Call, Related, Rise, show
-from archlint.common.records import replace
 from archlint.system.naming import name_targets
 
 _RISE = Rise(6, INFO, WARNING)

@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from operator import attrgetter
 
+from archlint.common.records import replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import lowered_for_guess
 from archlint.plugin import INFO, Finding, Severity
-from archlint.common.records import replace
 from archlint.system.elements import Dependency, Path, System
 
 

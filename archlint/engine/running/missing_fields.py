@@ -13,6 +13,7 @@ from functools import cache
 
 from archlint.analysis.machines import has_nodes
 from archlint.analysis.technology import has_terraform_lock_key
+from archlint.common.records import dataclass
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import MissingFields
 from archlint.engine.findings.scope import Unevaluated
@@ -20,7 +21,6 @@ from archlint.engine.running.subjects import IN_FILES
 from archlint.manifest.field_paths import FieldPathError, first_key, parse_route, resolve
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.common.records import dataclass
 from archlint.system.elements import (
     ATTRIBUTES,
     Broker,
@@ -37,6 +37,7 @@ from archlint.system.elements import (
     System,
     stated,
 )
+lazy from archlint.production.identity import kind_and_name
 
 _PATTERN = re.compile(r"(?:(\w+)\.\*\.)?(?:(calls|publishes|consumes|topics)(?:\.\*|\[\*\])?\.)?(.+)", re.DOTALL)
 _KINDS = {"calls": "call", "publishes": "publish", "consumes": "consume", "topics": "topic"}
@@ -218,8 +219,6 @@ def _kind_and_name(owner: Element) -> tuple[str, str]:
     """Return the kind and the name under which reports list an element's missing fields. A component's kind is ""."""
     if owner.kind != IN_FILES:
         return ("" if isinstance(owner, Component) else owner.kind), owner.name
-    from archlint.production.identity import kind_and_name
-
     address = getattr(owner, "address", None)
     # An object that deploys a component goes by that component's name.
     return kind_and_name(address) if address and owner.path[:1] == ("files",) else ("", owner.name)

@@ -10,9 +10,10 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, cached_property
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.graph import postorder
+from archlint.common.phrases import listed
+from archlint.common.records import replace
 from archlint.engine.findings.places import concrete_path, route_of
 from archlint.engine.registry.registry import is_built_in
 from archlint.engine.running.outcomes import Outcomes, Raised
@@ -21,12 +22,9 @@ from archlint.manifest.field_paths import format_route
 from archlint.manifest.origins import ValueOrigin, imported_origin, origins_of
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at
-from archlint.common.phrases import listed
 from archlint.plugin import ERROR, INFO, WARNING, Element, Evaluation, Finding, Related, Trait
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.system.elements import Component, System
+lazy from archlint.compat.plain_assumptions import mentions_field, names_default
+lazy from archlint.system.elements import Component, System
 
 Identity = tuple[str, str, str]
 """The code of a check, a system and the route of a subject. It is the same in both runs."""
@@ -235,8 +233,6 @@ def _assumes_default(raised: Raised) -> bool:
         return True
     if is_built_in(raised.check):
         return False
-    from archlint.compat.plain_assumptions import names_default
-
     return names_default(raised.finding)
 
 
@@ -272,8 +268,6 @@ def _decisive_values(
     nearest = next(filter(None, by_distance), [])
     if not is_built_in(raised.check):
         # A plugin's check isn't rerun for each value. Use the fields that its finding mentions.
-        from archlint.compat.plain_assumptions import mentions_field
-
         return _nearest_matches(by_distance, lambda origin: mentions_field(raised.finding, origin.path)) or nearest
     # Values are removed group by group. With a single group, a rerun would show nothing new.
     if len({_group_of(origin) for values in by_distance for _, origin in values}) == 1:

@@ -7,15 +7,12 @@ from collections.abc import Iterable, Sequence
 from functools import cache
 from itertools import chain
 from operator import attrgetter
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass, field, replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Fault
 from archlint.plugin import Check, Element, Finding, Severity
-from archlint.common.records import dataclass, field, replace
-
-if TYPE_CHECKING:
-    from archlint.system.elements import Path, System
+lazy from archlint.system.elements import Path, System
 
 system_of = attrgetter("system")
 

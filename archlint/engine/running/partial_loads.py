@@ -10,10 +10,11 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Hashable, Iterator, Set
-from typing import TYPE_CHECKING
 
 from archlint.analysis.load.rates.demand import RATE_LIMIT, DemandedLoad, HiddenLoad, LoadProtections, has_partitions
 from archlint.analysis.load.rates.known_load import KnownLoad, assumed_load, calls_with_two_rates, partly_known
+from archlint.common.phrases import upper_first
+from archlint.common.records import replace
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import (
     added_by_reading,
@@ -23,14 +24,11 @@ from archlint.engine.running.readings import (
     with_assumption,
     with_harsher_reading,
 )
-from archlint.common.phrases import upper_first
 from archlint.plugin import WARNING, Check, Finding, Related, Trait, given, show
-from archlint.common.records import replace
 from archlint.system.elements import Broker, Cache, Call, Component, Consume, Element, Publish
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.analysis.load.rates.forwarding import Forward
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.load.rates.forwarding import Forward
+lazy from archlint.engine.running.frequent_calls import explain_with_both_call_rates
 
 SHARE_STEP = 1e-3
 """The fraction by which the assumed shares are lowered, to see how the exposure of a finding follows them."""
@@ -78,8 +76,6 @@ def _add_findings_of_frequent_calls(outcomes: Outcomes, analyses: Analyses, leas
     busier = {part for part in analyses.load.solution.handled if most.at_least(part) > least.at_least(part)}
     if not busier:
         return outcomes
-    from archlint.engine.running.frequent_calls import explain_with_both_call_rates  # few systems have such a call
-
     rerun = run(grows_with_load, analyses.under(most), _reads_load_of(busier))
     risks = []
     for raised in only_in_harsher_reading(outcomes, rerun):

@@ -17,11 +17,11 @@ from collections import Counter
 from collections.abc import Callable, Hashable, Sequence
 
 from archlint.analysis.formulas.thresholds import exceeds
+from archlint.common.records import replace
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.subsumption import place_of
 from archlint.engine.running.worse import Effect, Size, is_worse
 from archlint.plugin import ERROR, INFO, WARNING, Clear, Element, Finding, Severity, stated
-from archlint.common.records import replace
 from archlint.system.elements import Path
 
 

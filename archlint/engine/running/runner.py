@@ -10,7 +10,6 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.analysis.load.rates.known_load import KnownLoad
 from archlint.analysis.memo import not_remembering, remembering
@@ -22,12 +21,11 @@ from archlint.engine.running.subjects import is_file_subject, is_subject, subjec
 from archlint.engine.running.time_limit import CHECK_TIMEOUT, TimedOut, Timers
 from archlint.engine.running.visiting import SubjectGroups, Visit
 from archlint.plugin import Check, Element, Evaluation, Options
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.engine.running.file_checks import FileSubjects
-    from archlint.engine.running.snapshot import Snapshot
-    from archlint.system.elements import System
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.engine.running.declared_fields import reason_never_run
+lazy from archlint.engine.running.file_checks import FileSubjects
+lazy from archlint.engine.running.snapshot import Snapshot
+lazy from archlint.system.elements import System
 
 COMPONENTS_PER_TIMEOUT = 1_000
 """Built-in checks get the timeout once for each system, and once more for each so many components.
@@ -183,15 +181,10 @@ class _CheckRunner:
 
     def _run_plugin_check(self, check: Check) -> None:
         """Run one check of a plugin. If it changes the model, roll the change back and record a fault."""
-        if check.needs or check.states:
-            from archlint.engine.running.declared_fields import reason_never_run
-
-            if reason := reason_never_run(check):
-                self._record_fault(check, f"can never run: {reason}")
-                return
+        if (check.needs or check.states) and (reason := reason_never_run(check)):
+            self._record_fault(check, f"can never run: {reason}")
+            return
         if self._snapshot is None:
-            from archlint.engine.running.snapshot import Snapshot
-
             self._snapshot = Snapshot(self.systems if self.files is None else self.files.productions)
         check_outcomes = Outcomes()
         groups = SubjectGroups(self._subjects(check.subject), [check])

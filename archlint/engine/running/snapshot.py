@@ -10,6 +10,7 @@ import operator
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from archlint.common.records import dataclass
 from archlint.manifest.fast_path.specs import Spec
 from archlint.manifest.manifest import Manifest
 from archlint.manifest.text.reader import Document
@@ -20,7 +21,6 @@ from archlint.production.parts import Part
 from archlint.production.resources import Resource
 from archlint.production.values import Value
 from archlint.production.workloads import Workload
-from archlint.common.records import dataclass
 from archlint.system.elements import Dependency, Element, System
 
 _SLOTTED_TYPES = (Element, Dependency, Manifest, Document, Production, Workload, Object, Resource, Part, Value)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.common.records import replace
+from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.system.elements import Element, Path, System
 
 Place = tuple[System, Path]

@@ -15,6 +15,8 @@ from _thread import get_ident
 from collections.abc import Callable
 from types import FrameType
 from typing import TYPE_CHECKING, Any
+lazy import ctypes
+lazy import threading
 
 from archlint.common.records import dataclass
 
@@ -148,8 +150,6 @@ class Timers:
 
 def _run_with_watchdog(seconds: float, action: Callable[[], None]) -> None:
     """Run the action while a second thread watches the time limit and raises TimedOut in this thread."""
-    import threading
-
     ended = threading.Event()
     lock = threading.Lock()
     thread = get_ident()
@@ -190,6 +190,4 @@ def _cpu_clock_of(thread: int) -> Callable[[], float]:
 
 
 def _raise_timed_out_in(thread: int) -> None:
-    import ctypes
-
     ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(TimedOut))

@@ -8,14 +8,10 @@ Each caller that differs from the defaults says why, next to its argument.
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.common.records import NamedTuple, dataclass
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.plugin import Severity
-
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.plugin import Severity
 
 TOLERANCE = 1.1
 """An existing risk is reported again when its exposure grows by more than this factor."""

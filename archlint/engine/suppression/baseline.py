@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+from archlint.common.records import dataclass, field, replace
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.suppression.raised_severities import SEVERITIES, as_measured_by, is_raised_by_release
 from archlint.engine.suppression.worsened_findings import AcceptedLevel
 from archlint.files.discovery import shown_path
 from archlint.plugin import Severity
-from archlint.common.records import dataclass, field, replace
 
 DEFAULT_FILE = ".archlint-baseline.json"
 _DIGITS = 6

@@ -7,6 +7,7 @@ import math
 from collections.abc import Iterator
 from typing import Any, NoReturn
 
+from archlint.common.phrases import did_you_mean, lower_first, with_full_stop
 from archlint.engine.findings.fingerprint import ADDRESS_VERSION
 from archlint.engine.registry.registry import Registry
 from archlint.engine.suppression.baseline import Baseline, Entry, Identity, baseline_of
@@ -23,7 +24,6 @@ from archlint.files.files import Files
 from archlint.files.paths import with_slashes
 from archlint.files.tree import DISK
 from archlint.manifest.text.decoding import encoding_of
-from archlint.common.phrases import did_you_mean, lower_first, with_full_stop
 from archlint.plugin import Severity
 
 VERSION = 1

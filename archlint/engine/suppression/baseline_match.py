@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
 from itertools import chain
 
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import ADDRESS_VERSION, fingerprint, replace_names, without_indexes
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.suppression.baseline import Baseline, Entry, Identity
@@ -13,7 +14,6 @@ from archlint.engine.suppression.projects import Projects
 from archlint.files.tree import DISK, Tree
 from archlint.manifest.field_paths import key_route, split_route
 from archlint.manifest.text.credentials import without_credentials
-from archlint.common.records import replace
 
 _MAX_TWINS = 100
 

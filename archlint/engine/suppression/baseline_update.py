@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.suppression.baseline import Baseline, Entry, baseline_of, round_exposure
@@ -11,7 +12,6 @@ from archlint.engine.suppression.baseline_match import BaselineMatch, key_to_sto
 from archlint.engine.suppression.raised_severities import may_have_risen
 from archlint.engine.suppression.stale_entries import Absences, Search, UncheckedPart
 from archlint.engine.suppression.worsened_findings import AcceptedLevel
-from archlint.common.records import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)

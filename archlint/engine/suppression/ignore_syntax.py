@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.needed_ignores import THIS_EDIT
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.suppression.targets import shortened
 from archlint.manifest.text.comments import MARK
-from archlint.common.records import dataclass
 from archlint.system.suppressions import Mistake
 
 _DIRECTIVE = re.compile(r"ignore\[([^\[\]]*)\](.*)")

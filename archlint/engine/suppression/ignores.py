@@ -10,6 +10,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, UNKNOWN_REFERENCE
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import EvidenceRow, IgnoreUse, Report, ReportedFinding, Suppressed
@@ -32,7 +33,6 @@ from archlint.manifest.text.comments import Comment, directives
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.spans import Lines
-from archlint.common.records import dataclass
 from archlint.system.elements import Path, System
 from archlint.system.suppressions import Ignore, Mistake
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
+from archlint.common.records import replace
 from archlint.engine.findings.results import Report
 from archlint.engine.reporting.building import RunInput, add_outcomes, build_report
 from archlint.engine.running.outcomes import Outcomes
@@ -15,7 +16,6 @@ from archlint.engine.suppression.marking import suppressed, with_findings
 from archlint.engine.suppression.targets import Targets
 from archlint.engine.suppression.waivers import Waivers
 from archlint.plugin import Check
-from archlint.common.records import replace
 
 RunChecks = Callable[[Sequence[Check]], Outcomes]
 

@@ -9,10 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Protocol
 
+from archlint.common.records import replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.reporting.causes import recount_findings
-from archlint.common.records import replace
+lazy from archlint.engine.suppression.one_cause import AcceptedCauses
 
 
 class Suppressor(Protocol):
@@ -36,8 +37,6 @@ def suppressed(report: Report, suppressors: Sequence[Suppressor]) -> Report:
     marked = [_mark_if_suppressed(finding, suppressors) for finding in unmarked]
     accepted = [new for old, new in zip(unmarked, marked, strict=True) if _extends_to_cause(new, old)]
     if accepted:
-        from archlint.engine.suppression.one_cause import AcceptedCauses
-
         marked = list(map(AcceptedCauses(accepted).extend_to, marked))
 
     shown_count = len(report.findings)

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from archlint.common.records import replace
 from archlint.engine.findings.priority import loses_stored_data, store_of
 from archlint.engine.findings.results import Cause, ReportedFinding
 from archlint.engine.reporting.causes import is_cause_of_target, is_source_line_cause, shared_value
 from archlint.engine.suppression.shared_values import names_all
-from archlint.common.records import replace
 
 
 class AcceptedCauses:

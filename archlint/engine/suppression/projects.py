@@ -16,6 +16,7 @@ from archlint.files.boundary import GIT
 from archlint.files.discovery import READ_AT_MOST, UNNAMED_INPUT, folders_below, is_manifest, repository_root
 from archlint.files.paths import decode_paths, relative_path, with_slashes
 from archlint.files.tree import Tree
+lazy from archlint.importers.drafting.names import as_name
 
 _SUBMODULE = re.compile(r"^[ \t]*path[ \t]*=[ \t]*(\S[^\r\n]*)", re.MULTILINE)
 
@@ -133,8 +134,6 @@ class Projects:
 
     @cached_property
     def _folders_by_name(self) -> dict[str, list[str]]:
-        from archlint.importers.drafting.names import as_name
-
         folders: dict[str, list[str]] = {}
         for folder in folders_below(self.root, self.tree):
             folders.setdefault(as_name(os.path.basename(folder)), []).append(folder)

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from archlint.common.records import replace
 from archlint.engine.findings.results import ReportedFinding
 from archlint.plugin import INFO, NOMINAL_EXPOSURE, WARNING, Rise, Severity
-from archlint.common.records import replace
 
 SEVERITIES = 10
 """Counts the releases that raised a severity. A baseline stores this number if it matters for an entry."""

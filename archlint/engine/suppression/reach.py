@@ -5,10 +5,11 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.sites import Site
 from archlint.files.boundary import contains
 from archlint.files.paths import relative_path
-from archlint.common.records import dataclass
+lazy from archlint.importers.selection.environments import PRODUCTION, is_same_production, production_of, read_path
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,8 +43,6 @@ class SuppressionScope:
 
     def _is_production_of(self, name: str, site: Site) -> bool:
         """Return whether `name` refers to the production environment that was read for the site."""
-        from archlint.importers.selection.environments import PRODUCTION, is_same_production, production_of, read_path
-
         # `--from auto envs/prod-us` and `--from auto . --env prod-us` read the same production, but only the second
         # names it. So where the scope or the site has no name, take it from the folder.
         name = name or self._production_in_project_path(site)
@@ -66,8 +65,6 @@ class SuppressionScope:
 
     def _production_in_project_path(self, site: Site) -> str:
         """Return the site's environment that this scope's folder is named after, as in `envs/prod-us`, or ""."""
-        from archlint.importers.selection.environments import production_of
-
         if self.project is None or is_inside(site.project, self.project):
             return ""
         environments = filter(None, (site.production, *site.other_environments))
@@ -81,8 +78,6 @@ def is_unknown_production(name: str, site: Site) -> bool:
     is_chosen_by_user = not site.is_default
     if is_chosen_by_user or SuppressionScope(productions=(name,)).covers(site):
         return False
-    from archlint.importers.selection.environments import is_same_production
-
     # A name such as `shop/prod-us` is a folder and an environment. The folder alone may be listed.
     folder, slash, _ = name.partition("/")
     spellings = (name, folder) if slash else (name,)
@@ -96,8 +91,6 @@ def reach_of_file(file: str, site: Site) -> SuppressionScope:
     """Return the reach of a comment in a file: the production that the file is named after, if any."""
     if not site.other_environments:
         return SuppressionScope()
-    from archlint.importers.selection.environments import production_of
-
     names = [name for name in (site.production, *site.other_environments) if name]
     named_after = production_of(file, names)
     if named_after is None:

@@ -8,6 +8,7 @@ from functools import cache, cached_property
 from pathlib import Path
 from typing import Literal
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.fingerprint import COMPONENT, route_steps
 from archlint.engine.findings.results import Report
 from archlint.engine.findings.scope import includes_folder
@@ -20,7 +21,7 @@ from archlint.engine.suppression.undecided import UnevaluatedPlaces
 from archlint.files.discovery import discover, read_source
 from archlint.files.tree import DISK, Tree
 from archlint.manifest.text.reader import read
-from archlint.common.records import dataclass
+lazy from archlint.importers.selection.environments import is_same_production, production_of
 
 UncheckedPart = Literal["project", "production", "file", "check"]
 """The part of an entry's scope that a run did not check."""
@@ -162,8 +163,6 @@ class Absences:
         is_unrestricted_run = not self._search.is_narrowed and site.is_default
         if not is_unrestricted_run or not self._projects.is_deleted(entry.file):
             return False
-        from archlint.importers.selection.environments import is_same_production, production_of
-
         is_named_after_production = production_of(entry.file, [entry.production]) is not None
         if not is_named_after_production:
             return False

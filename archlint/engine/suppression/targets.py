@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from archlint.common.records import dataclass
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.between_systems import may_affect_other_systems
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
@@ -13,7 +14,6 @@ from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS, CHANGE_SUBJECT
 from archlint.engine.suppression.undecided import UnevaluatedPlaces
 from archlint.knowledge.catalogue import Catalogue
 from archlint.plugin import Check, Trait
-from archlint.common.records import dataclass
 from archlint.system.elements import System
 from archlint.system.suppressions import Mistake
 

@@ -11,6 +11,7 @@ import datetime
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
@@ -22,7 +23,6 @@ from archlint.engine.suppression.targets import Target, Targets
 from archlint.engine.suppression.worsened_findings import exposure_text
 from archlint.files.paths import with_slashes
 from archlint.manifest.field_paths import FieldPathError, FieldPathStep, parse_route, route_text
-from archlint.common.records import dataclass
 from archlint.system.elements import System
 from archlint.system.suppressions import Mistake, Waiver
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.results import EvidenceRow, ReportedFinding
 from archlint.engine.running.worse import Size, has_worsened, is_worse
 from archlint.plugin import Severity, Trait
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

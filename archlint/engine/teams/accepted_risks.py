@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.between_systems import owner_of, subject_of
 from archlint.engine.findings.other_systems import ACCEPTED, AcceptedRisk
-from archlint.engine.findings.results import FindingRemark, with_remarks
+from archlint.engine.findings.results import FindingRemark, Report, ReportedFinding, Suppressed, with_remarks
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.teams.moving import is_their_own_matter
 from archlint.engine.teams.own_suppressions import OwnAcceptances
@@ -15,13 +15,9 @@ from archlint.engine.texts import load_copy
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.decoding import decode
 from archlint.plugin import WARNING
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding, Suppressed
-    from archlint.engine.trials import LinkedManifests
-    from archlint.files.discovery import Source
-    from archlint.system.elements import System
+lazy from archlint.engine.trials import LinkedManifests
+lazy from archlint.files.discovery import Source
+lazy from archlint.system.elements import System
 
 _SUPPRESSION_LABELS = {"inline": "ignore", "waiver": "waiver", "baseline": "baseline"}
 _TEXT_KEYS = ("check", "system", "path", "risk", "by", "owner", "reason", "until")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from archlint.common.records import replace
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.between_systems import link_towards, subject_of
 from archlint.engine.findings.places import place_of_field
@@ -19,7 +20,6 @@ from archlint.engine.teams.own_suppressions import OwnAcceptances, ways_between
 from archlint.engine.trials import LinkedManifests, link_files
 from archlint.manifest.loading import Loaded, load
 from archlint.plugin import WARNING
-from archlint.common.records import replace
 from archlint.system.elements import Element
 
 _SAME_EXPOSURE = 1.001

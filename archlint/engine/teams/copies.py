@@ -6,6 +6,7 @@ import datetime
 from collections.abc import Container, Iterator, Mapping
 from contextlib import suppress
 
+from archlint.common.phrases import listed, listed_fields
 from archlint.engine.findings.other_systems import EXPORTED, OtherSystem, UnreadSystem, digest_of_key, digests_left_out
 from archlint.engine.request import Request
 from archlint.engine.teams.links import DescribedSystem
@@ -18,9 +19,10 @@ from archlint.manifest.loading import Loaded
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import Document
-from archlint.common.phrases import listed, listed_fields
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import link
+lazy from archlint.engine.linting import load_catalogue
+lazy from archlint.engine.teams.exporting import export_text
 
 MAX_AGE = datetime.timedelta(days=30)
 """An older copy is named with its date."""
@@ -33,9 +35,6 @@ def plain_copy(manifest: DescribedSystem, request: Request, of_plugins: Containe
         return unread
     if not reads_files(manifest.loaded.document.data):
         return Source(manifest.file, manifest.source.content, is_other=True)
-    from archlint.engine.linting import load_catalogue
-    from archlint.engine.teams.exporting import export_text
-
     try:
         joined, _ = join_with_files(manifest.loaded, request)
     except UsageError:  # its message may quote their files

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from archlint.common.records import replace
 from archlint.engine.findings.other_systems import OtherSystems, UnreadSystem
 from archlint.engine.findings.results import Report
-from archlint.common.records import replace
 
 
 def without_findings_in_copies(report: Report, others: OtherSystems) -> Report:

@@ -8,7 +8,6 @@ from __future__ import annotations
 import re
 from collections.abc import Container, Mapping
 from functools import cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.capabilities.unread_settings import may_decide_a_guarantee
 from archlint.analysis.no_effect.misplaced_settings import READ_BY_NAME
@@ -17,9 +16,7 @@ from archlint.analysis.settings.stated_settings import with_options
 from archlint.analysis.technology import TIER_WORDS
 from archlint.knowledge.keys import plain, spellings
 from archlint.knowledge.parsing import rows_of
-
-if TYPE_CHECKING:
-    from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.catalogue import Catalogue
 
 _PLAIN_VALUE = re.compile(r"[\w.-]{1,40}")
 

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Container, Sequence
 
+from archlint.common.phrases import as_sentence, listed, listed_names
+from archlint.common.records import replace
 from archlint.engine.findings.between_systems import (
     flows_through,
     full_name,
@@ -20,9 +22,7 @@ from archlint.engine.findings.results import (
     with_first_remarks,
 )
 from archlint.manifest.text.problems import Place
-from archlint.common.phrases import as_sentence, listed, listed_names
 from archlint.plugin import WARNING
-from archlint.common.records import replace
 from archlint.system.elements import Component, Element, Flow, System
 from archlint.system.naming import name_flows
 from archlint.system.workspace import Workspace

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.between_systems import full_name, needed_by, subject_of, ways_towards
 from archlint.engine.findings.fingerprint import route_steps
@@ -15,9 +14,7 @@ from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.waivers import waiver_as_suppression
 from archlint.system.elements import Component, Element, Flow, System
 from archlint.system.suppressions import Ignore, Waiver
-
-if TYPE_CHECKING:
-    from archlint.engine.trials import LinkedManifests
+lazy from archlint.engine.trials import LinkedManifests
 
 _LINKS = ("calls", "publishes", "consumes", "depends_on")
 

@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
+from archlint.common.records import dataclass
 from archlint.engine.configuration.search import Configurations
 from archlint.engine.findings.other_systems import UnreadSystem
 from archlint.engine.request import Request
@@ -15,7 +16,6 @@ from archlint.files.discovery import Source, discover, is_manifest, read_source
 from archlint.files.errors import UsageError
 from archlint.files.gitignore import Rules, parse
 from archlint.files.paths import relative_path
-from archlint.common.records import dataclass
 
 _KEY = "others"
 _NAME_IT = "rename it to NAME.archlint.yaml, or pass it with `--others`"

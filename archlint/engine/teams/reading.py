@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import accumulate
 
+from archlint.common.records import replace
 from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystem, OtherSystems, UnreadSystem
 from archlint.engine.linting import load_catalogue
 from archlint.engine.registry.registry import Registry
@@ -24,8 +25,9 @@ from archlint.engine.texts import join_with_files, read_sources
 from archlint.files.discovery import NoteCallback, Source, ignore_note
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.live_manifests import is_live
-from archlint.common.records import replace
 from archlint.system.workspace import link
+lazy from archlint.engine.registry.read_settings import settings_of_plugins
+lazy from archlint.engine.teams.copies import describe_copy, missing_settings, plain_copy, why_invalid
 
 _VALIDATED_BYTES = 50_000
 """How much of the copies without a link is validated, only to name the broken ones. That takes about 0.05 s."""
@@ -136,8 +138,6 @@ def _read_linked(
     """Return plain copies of the linked manifests, along with the reason for each one that can't be read."""
     if not linked:
         return NO_OTHERS
-    from archlint.engine.teams.copies import describe_copy, missing_settings, plain_copy
-
     # No configuration applies to another team's checkout: not theirs, and not ours.
     checkout_request = Request(request.today, cache=request.cache)
     sibling_request = replace(
@@ -173,8 +173,6 @@ def _settings_read_by_plugins(registry: Registry | None) -> dict[str, str]:
     """Map each `settings` key that a plugin or custom rule may read to a description of that reader."""
     if registry is None or not registry.distributions:
         return {}
-    from archlint.engine.registry.read_settings import settings_of_plugins
-
     return settings_of_plugins(registry)
 
 
@@ -236,8 +234,6 @@ def _broken_copies(unlinked: Iterable[DescribedSystem]) -> Iterator[UnreadSystem
     copies = list(unlinked)
     if not copies:
         return
-    from archlint.engine.teams.copies import why_invalid
-
     running_totals = accumulate(len(copy.source.content) for copy in copies)
     for copy, bytes_so_far in zip(copies, running_totals, strict=True):
         seems_broken = copy.stated_name is None or "\narchlint: 1" not in copy.text

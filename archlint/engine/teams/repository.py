@@ -13,6 +13,8 @@ from archlint.engine.teams.links import DescribedSystem
 from archlint.files.discovery import Source, is_discovered, read_source
 from archlint.files.live_manifests import is_live
 from archlint.files.paths import relative_path
+lazy from archlint.files.base_manifests import read_base_manifests
+lazy from archlint.files.gitignore import TrackedExclusion
 
 
 class RepositoryManifests:
@@ -34,10 +36,8 @@ class RepositoryManifests:
         """Return the base revision's manifests: all, or with `below_places` only those in the run's paths."""
         if self._revision is None or not self._revision.commit:
             return ()
-        from archlint.files.base_manifests import base_manifests
-
         places = self._request.places
-        return base_manifests(self._revision, places, self._request.exclude, files=(), below_places=below_places)
+        return read_base_manifests(self._revision, places, self._request.exclude, files=(), below_places=below_places)
 
     @cached_property
     def own_in_base(self) -> list[DescribedSystem]:
@@ -52,8 +52,6 @@ class RepositoryManifests:
         """Return the manifests of the repository that the run does not name, as they are now."""
         if self._revision is None:
             return []
-        from archlint.files.gitignore import TrackedExclusion
-
         # Unchanged manifests are taken from the base revision.
         siblings = [
             DescribedSystem(Source(relative_path(old.file), old.source.content))

@@ -4,20 +4,17 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.notes import Note
+from archlint.common.records import replace
 from archlint.engine.findings.other_systems import UnreadSystem
 from archlint.engine.teams.links import DescribedSystem, first_of_each_name
 from archlint.engine.texts import find_manifests
 from archlint.files.discovery import display_name, read_source
 from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
-from archlint.common.notes import Note
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report
-    from archlint.engine.request import Request
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.engine.request import Request
 
 _ADVICE = "pass `--workspace` to check it too"
 

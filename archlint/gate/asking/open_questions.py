@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import counted
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.results import LIVE_MANIFEST, FileVerdict, Question, Report, ReportedFinding
 from archlint.gate.asking.touched import production_edits
 from archlint.gate.matching.elements import element_at
-from archlint.common.phrases import counted
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.gate.comparison import HeadFindings
+lazy from archlint.gate.asking.replaced_keys import questions_on_keys
+lazy from archlint.gate.asking.typical_answers import TypicalAnswers
+lazy from archlint.gate.comparison import HeadFindings
 
 
 def open_questions(head: HeadFindings, other_parents: Iterable[HeadFindings]) -> tuple[FileVerdict, ...]:
@@ -57,10 +56,6 @@ def _ask(head: HeadFindings) -> dict[tuple[str, str], tuple[str, Question]]:
         edits = production_edits(pair, change)
         if not edits:
             continue
-        # Imported here: most changes edit nothing that can raise a question, and the hook must start fast.
-        from archlint.gate.asking.replaced_keys import questions_on_keys
-        from archlint.gate.asking.typical_answers import TypicalAnswers
-
         as_written = [edit.change for edit in change.edits.of(written)]
         answers = TypicalAnswers(pair, edits, change)
         for question, edit in (

@@ -4,18 +4,16 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.questions.wording import question_at, route_pattern
 from archlint.gate.diff.declared_values import with_other_key
 from archlint.gate.diff.fields import ChangedField
 from archlint.gate.snapshots.values import FieldValue, field_at
-from archlint.engine.questions.wording import question_at, route_pattern
 from archlint.knowledge.questions import field_questions, ordinary_answers
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Question
+lazy from archlint.engine.findings.results import Question
+lazy from archlint.gate.diff.origin_lines import measured_origin_lines
 
 _KEY_STATISTICS = ("hottest", "cardinality")
 
@@ -65,8 +63,6 @@ def _identity(value: FieldValue) -> tuple[object, ...]:
 
 def _question(value: FieldValue, today: datetime.date) -> Question:
     """Return the question whether a value that described the old key also holds for the new one."""
-    from archlint.gate.diff.origin_lines import measured_origin_lines
-
     system = value.snapshot.system
     assert system is not None
     answers = (answer for answer in ordinary_answers() if answer.field.endswith(_KEY_STATISTICS))

@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.requests.units import starts_of, units_of
 from archlint.engine.findings.results import Edit
+from archlint.engine.questions.specific import flows_behind, is_risky_write
 from archlint.gate.deciding.reasons import documented_risks_of
 from archlint.gate.diff.effects import may_raise_questions, strain_of
 from archlint.gate.diff.owners import owner_of
-from archlint.engine.questions.specific import flows_behind, is_risky_write
 from archlint.system.elements import Call, Component, Consume, Element, Flow, Path, Send, System
-
-if TYPE_CHECKING:
-    from archlint.gate.diff.fields import ChangedField
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.diff.fields import ChangedField
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.revision_pair import RevisionPair
 
 
 def production_edits(pair: SystemPair, change: RevisionPair) -> list[ChangedField]:

@@ -4,31 +4,28 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.places import route_of
+from archlint.engine.linting import answer_trials
+from archlint.engine.questions.gaps import CandidateAnswer, GapFinder
 from archlint.gate.asking.touched import touched_elements
 from archlint.gate.diff.declared_values import replaced_routes
 from archlint.gate.diff.fields import ChangedField, rollback_of
 from archlint.gate.matching.finding_keys import key_of
 from archlint.gate.snapshots.rewriting import rewritten
-from archlint.engine.linting import answer_trials
-from archlint.engine.questions.gaps import CandidateAnswer, GapFinder
 from archlint.knowledge.questions import ordinary_answers
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.origins import origins_of
 from archlint.plugin import WARNING
-from archlint.common.records import replace
 from archlint.system.elements import Call, Element, Item
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Question, Report
-    from archlint.engine.findings.scope import Unevaluated
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.manifest.text.problems import Path
-    from archlint.manifest.text.reader import Document
+lazy from archlint.engine.findings.results import Question, Report
+lazy from archlint.engine.findings.scope import Unevaluated
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.manifest.text.problems import Path
+lazy from archlint.manifest.text.reader import Document
 
 
 class TypicalAnswers:

@@ -6,8 +6,9 @@ import re
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from functools import cached_property, partial
 from itertools import islice
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import common_prefix_length
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.findings.listed_edits import WrittenEdit
 from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedFinding
@@ -29,13 +30,10 @@ from archlint.gate.diff.fields import (
 from archlint.gate.diff.line_values import HEADING, assignments_on
 from archlint.gate.diff.lines import ChangedFile, safe_to_show
 from archlint.manifest.text.credentials import names_a_secret
-from archlint.common.phrases import common_prefix_length
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.gate.attribution.revealed_values import RevealedValues
-    from archlint.gate.attribution.reverting import RevertTrials
-    from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.attribution.revealed_values import RevealedValues
+lazy from archlint.gate.attribution.reverting import RevertTrials
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.production.naming import name_address
 
 _MAX_SHOWN = 3
 _MAX_TRIED = 50
@@ -318,8 +316,6 @@ class CauseFinder:
     @cached_property
     def _revealed_values(self) -> RevealedValues:
         """Return the look-up of the values that were hidden in the base revision."""
-        from archlint.gate.attribution.revealed_values import RevealedValues
-
         assert self._pair.revisions is not None
         return RevealedValues(self._pair.revisions, self._file)
 
@@ -526,8 +522,6 @@ class CauseFinder:
 
 def _removal(finding: ReportedFinding, line: int) -> Edit:
     """Return the edit that removes the object or resource of a finding."""
-    from archlint.production.naming import name_address
-
     owner = name_address(finding.address) if finding.address else "the object"
     details = WrittenEdit(finding.file, line, "gone", owner=owner)
     return Edit(finding.file, line, str(finding.address), THERE, details=details)

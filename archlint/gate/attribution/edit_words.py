@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Container, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
-from archlint.engine.findings.listed_edits import WrittenEdit, WrittenKind
+from archlint.common.records import replace
+from archlint.engine.findings.listed_edits import ListedEdit, WrittenEdit, WrittenKind
 from archlint.gate.diff.effects import is_fact
 from archlint.gate.diff.fields import ChangedField, texts_in
 from archlint.gate.diff.key_edits import HCL_FILES, object_of, safe_steps_of
@@ -20,14 +20,10 @@ from archlint.gate.snapshots.values import FieldValue, field_at
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.credentials import HIDDEN
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.listed_edits import ListedEdit
-    from archlint.gate.diff.changed_values import ChangedValue
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-    from archlint.production.value_edits import ValueEdit
+lazy from archlint.gate.diff.changed_values import ChangedValue
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+lazy from archlint.production.value_edits import ValueEdit
 
 _FLAGS = ("true", "false")
 _BLOCKS_WITH_TYPE = ("resource", "data")

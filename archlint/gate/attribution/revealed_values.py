@@ -6,17 +6,14 @@ import re
 from collections.abc import Callable, Iterator
 from functools import cached_property
 from itertools import pairwise
-from typing import TYPE_CHECKING
 
 from archlint.knowledge.languages import is_source_code
 from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin, Part
 from archlint.production.references import references_of
 from archlint.production.values import Link
-
-if TYPE_CHECKING:
-    from archlint.gate.diff.lines import ChangedFile
-    from archlint.production.changes import Revisions
+lazy from archlint.gate.diff.lines import ChangedFile
+lazy from archlint.production.changes import Revisions
 
 _UNKNOWN_IN_TEMPLATE = Link("${?}")
 """What CloudFormation has for a parameter without a value."""

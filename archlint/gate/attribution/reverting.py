@@ -4,28 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import cache, partial
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.between_systems import ways_towards
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.places import route_of
-from archlint.gate.diff.fields import ChangedField, rollback_of
-from archlint.gate.matching.finding_keys import FindingKey, key_of
-from archlint.gate.snapshots.rewriting import rewritten
 from archlint.engine.linting import load_catalogue
 from archlint.engine.reporting.building import RunInput, build_report
 from archlint.engine.running.trial_budget import FOR_JOINT_ROLLBACKS, FOR_ROLLBACKS, TrialBudget
 from archlint.engine.running.worse import is_worse
 from archlint.engine.trials import LinkedManifests, link_files, run_named_checks
+from archlint.gate.diff.fields import ChangedField, rollback_of
+from archlint.gate.matching.finding_keys import FindingKey, key_of
+from archlint.gate.snapshots.rewriting import rewritten
 from archlint.manifest.loading import Loaded, load_document
-from archlint.common.records import replace
 from archlint.system.elements import Item
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.matching.findings import FindingMatches
-    from archlint.engine.request import Request
+lazy from archlint.engine.configuration.settings import SettingsOf
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.engine.request import Request
+lazy from archlint.gate.matching.findings import FindingMatches
 
 _MIN_TRIAL_COST = 30
 """A trial runs only one check, so it costs less than others."""

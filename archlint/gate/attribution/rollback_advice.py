@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from archlint.common.records import replace
 from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedAlternative, ReportedFinding
 from archlint.manifest.field_paths import field_of
-from archlint.common.records import replace
 
 
 def rollback_of_edit(edit: Edit) -> ReportedAlternative | None:

@@ -3,27 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.gate.cautions.listing import precautions_for
 from archlint.gate.diff.fields import rollback_of
 from archlint.plugin import Trait
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.gate.change_checks.runs import ChangeCheckRun
-    from archlint.gate.deciding.new_findings import NewFindings
-    from archlint.gate.diff.classified_edits import ClassifiedEdit
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.fix import Precaution
+lazy from archlint.engine.findings.results import Report, ReportedFinding
+lazy from archlint.fix import Precaution
+lazy from archlint.gate.cautions.fields import replaces_known_store
+lazy from archlint.gate.change_checks.manifest_findings import ManifestFindings
+lazy from archlint.gate.change_checks.runs import ChangeCheckRun
+lazy from archlint.gate.deciding.new_findings import NewFindings
+lazy from archlint.gate.diff.classified_edits import ClassifiedEdit
+lazy from archlint.gate.revision_pair import RevisionPair
 
 
 def replaced_stores(new_findings: NewFindings) -> Iterator[ChangeCheckRun]:
     """Yield a run for each manifest edit that replaces a store."""
     for edit, precaution in _replacing_edits(new_findings.change):
-        from archlint.gate.change_checks.manifest_findings import ManifestFindings
-
         yield ManifestFindings(new_findings).on_replaced_store(edit, precaution)
 
 
@@ -33,8 +30,6 @@ def _replacing_edits(change: RevisionPair) -> list[tuple[ClassifiedEdit, Precaut
     # A new partition key has an effect of its own.
     edits = [edit for edit in change.edits.declared if not edit.has_effect("replaced")]
     for precaution, field in precautions_for(edits):
-        from archlint.gate.cautions.fields import replaces_known_store
-
         if replaces_known_store(precaution, field):
             edit = next(edit for edit in edits if field in edit.change.leaves())
             if not _is_advised(precaution, _findings_ended_by(edit, change)):

@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.precautions.state import comparable, current_value, edited_component, table_field, target_of
 from archlint.analysis.precautions.table import UNSET, find_precaution, risky_fields
+from archlint.common.records import NamedTuple
 from archlint.gate.diff.fields import SETTINGS, ChangedField, overlap
 from archlint.gate.diff.owners import owner_of
 from archlint.gate.snapshots.system_snapshot import canonical_technology
 from archlint.gate.snapshots.values import element_at
 from archlint.manifest.field_paths import format_route
-from archlint.common.records import NamedTuple
-from archlint.system.elements import NONE, Cache
-
-if TYPE_CHECKING:
-    from archlint.gate.snapshots.rewriting import FieldLocation
-    from archlint.fix import Precaution
-    from archlint.system.elements import Component, Element
+from archlint.system.elements import NONE, Cache, Component, Element
+lazy from archlint.fix import Precaution
+lazy from archlint.gate.snapshots.rewriting import FieldLocation
 
 
 class _CautionOwner(NamedTuple):

@@ -3,25 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.precautions.state import comparable, target_of
 from archlint.analysis.precautions.table import KEY, UNSET, find_precaution, risky_fields
+from archlint.common.records import NamedTuple
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.places import route_of
 from archlint.engine.live.instructions import current_part, enclosing_part
 from archlint.production.certainty import is_certain
 from archlint.production.objects import Object
-from archlint.production.parts import Fields, Part
-from archlint.common.records import NamedTuple
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.fix import Precaution
-    from archlint.production.identity import Address
-    from archlint.production.parts import Origin
-    from archlint.production.resources import Resource
-    from archlint.system.elements import Component
+from archlint.production.parts import Fields, Origin, Part
+lazy from archlint.fix import Precaution
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.production.identity import Address
+lazy from archlint.production.resources import Resource
+lazy from archlint.system.elements import Component
 
 
 class ChangedKey(NamedTuple):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.precautions.table import may_have_row
 from archlint.engine.findings.fingerprint import route_steps
@@ -12,12 +11,12 @@ from archlint.gate.diff.fields import SETTINGS, ChangedField, overlap
 from archlint.gate.diff.owners import owner_of
 from archlint.knowledge.keys import plain
 from archlint.plugin import Trait
-
-if TYPE_CHECKING:
-    from archlint.gate.diff.classified_edits import ClassifiedEdit
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.fix import Precaution
+lazy from archlint.fix import Precaution
+lazy from archlint.gate.cautions.fields import field_precautions
+lazy from archlint.gate.cautions.keys import key_precautions
+lazy from archlint.gate.diff.classified_edits import ClassifiedEdit
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.revision_pair import RevisionPair
 
 
 def cautions_of(change: RevisionPair, report: Report) -> tuple[Caution, ...]:
@@ -39,8 +38,6 @@ def precautions_for(edits: Iterable[ClassifiedEdit]) -> Iterator[tuple[Precautio
         if keys and may_have_row(keys[0]) and not edit.former_owner:
             candidates += edit.change.leaves()
     if candidates:
-        from archlint.gate.cautions.fields import field_precautions
-
         yield from field_precautions(candidates)
 
 
@@ -64,8 +61,6 @@ def _is_now_hidden(field: ChangedField, caution: Caution, change: RevisionPair) 
 def _cautions_on_keys(pair: SystemPair, change: RevisionPair) -> Iterator[Caution]:
     if pair.revisions is None or not pair.revisions.changes:
         return
-    from archlint.gate.cautions.keys import key_precautions
-
     for key in key_precautions(pair):
         deleted_at = (
             change.context.file(key.base.file.name).deleted.get(key.base.place.line) if key.is_removed else None

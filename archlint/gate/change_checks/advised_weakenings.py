@@ -2,19 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-from archlint.engine.findings.priority import LOSS_OF_DATA
-from archlint.engine.findings.results import Caution
-from archlint.gate.deciding.advised import advised_lines
-from archlint.fix import Harm, Precaution
 from archlint.common.phrases import with_full_stop
-from archlint.plugin import WARNING, Trait
 from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.gate.revision_pair import RevisionPair
+from archlint.engine.findings.priority import LOSS_OF_DATA
+from archlint.engine.findings.results import Caution, Report, ReportedFinding
+from archlint.fix import Harm, Precaution
+from archlint.gate.deciding.advised import advised_lines
+from archlint.plugin import WARNING, Trait
+lazy from archlint.gate.revision_pair import RevisionPair
 
 
 def without_advised_weakenings(report: Report, change: RevisionPair) -> tuple[Report, tuple[Caution, ...]]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.scope import includes_folder
@@ -12,10 +11,8 @@ from archlint.gate.change_checks.hidden_findings import first_edit, hiding_manif
 from archlint.gate.change_checks.runs import ChangeCheckRun, run_change_checks
 from archlint.manifest.layers import FROM
 from archlint.production.blind_spots import LostPart
-
-if TYPE_CHECKING:
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.gate.revision_pair import RevisionPair
 
 _FOR_A_FORK = "revert that, or ask a maintainer to make this change"
 _FOR_A_TEAM = "include it in `from` again, or edit it in a separate change"

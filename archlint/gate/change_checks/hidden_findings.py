@@ -4,19 +4,16 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import ReportedFinding
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.gate.change_checks.runs import ChangeCheckRun, line_origin, run_change_checks
 from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot, system_of
-from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
 from archlint.production.blind_spots import LessStated, LostPart
 from archlint.production.parts import Origin
-
-if TYPE_CHECKING:
-    from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.revision_pair import RevisionPair
 
 
 def hidden_risks(change: RevisionPair) -> Iterator[ChangeCheckRun]:

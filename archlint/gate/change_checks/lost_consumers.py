@@ -3,21 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.load.consumers import has_no_instances, is_stopped
 from archlint.analysis.load.topics.senders import OUTSIDE_PRODUCERS, senders_of
 from archlint.analysis.requests.links import links_from
-from archlint.gate.change_checks.lost_ends import component_now, name_in, run_at_link, systems_around
 from archlint.common.phrases import listed
+from archlint.gate.change_checks.lost_ends import component_now, name_in, run_at_link, systems_around
 from archlint.production.edited_fields import UNCONSUMED
 from archlint.system.elements import Caller, Component, Consume, Publish, System, Topic
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.change_checks.runs import ChangeCheckRun
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.gate.change_checks.runs import ChangeCheckRun
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.revision_pair import RevisionPair
 
 _MAX_NAMED = 4
 _Systems = Mapping[str, System]

@@ -3,22 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import COMPONENT, fingerprint, route_steps
 from archlint.engine.findings.places import route_of
 from archlint.gate.change_checks.runs import ChangeCheckRun, line_origin, run_change_checks
 from archlint.gate.matching.elements import ElementId
 from archlint.production.edited_fields import EditedField
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-    from archlint.engine.trials import LinkedManifests
-    from archlint.system.elements import Component, Consume, Flow, Publish, System
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.engine.trials import LinkedManifests
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+lazy from archlint.system.elements import Component, Consume, Flow, Publish, System
 
 
 def systems_around(snapshot: SystemSnapshot | None, joined: LinkedManifests | None) -> Mapping[str, System]:

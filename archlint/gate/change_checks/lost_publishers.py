@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import listed
 from archlint.engine.findings.between_systems import full_name, owner_of
 from archlint.engine.findings.fingerprint import COMPONENT, Route
 from archlint.gate.change_checks.lost_ends import component_now, run_at_link
 from archlint.gate.matching.systems import SystemPair
-from archlint.common.phrases import listed
 from archlint.production.edited_fields import UNPUBLISHED
 from archlint.system.elements import Consume, System, Topic
-
-if TYPE_CHECKING:
-    from archlint.gate.change_checks.runs import ChangeCheckRun
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.gate.snapshots.added_loads import JoinedSystems
+lazy from archlint.gate.change_checks.runs import ChangeCheckRun
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.snapshots.added_loads import JoinedSystems
 
 _MAX_NAMED = 4
 

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import common_prefix_length
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import fingerprint, route_steps
 from archlint.engine.findings.priority import loses_stored_data
-from archlint.engine.findings.results import Edit
+from archlint.engine.findings.results import Edit, ReportedFinding
 from archlint.gate.attribution.edit_words import edit_of_listed
 from archlint.gate.change_checks.hidden_findings import hiding_manifests
 from archlint.gate.change_checks.runs import ChangeCheckRun, line_origin, run_change_checks
@@ -15,19 +16,15 @@ from archlint.gate.deciding.advised import only_applies_fixes
 from archlint.gate.diff.effects import EditEffect
 from archlint.gate.diff.fields import rollback_of
 from archlint.gate.snapshots.values import as_text
-from archlint.common.phrases import common_prefix_length
 from archlint.production.blind_spots import LessStated, OriginsLine
 from archlint.production.changes import Revisions
 from archlint.production.edited_fields import EditedField
 from archlint.production.model import Production
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.listed_edits import ListedEdit
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.deciding.new_findings import NewFindings
-    from archlint.gate.diff.classified_edits import ClassifiedEdit
-    from archlint.fix import Precaution
+lazy from archlint.engine.findings.listed_edits import ListedEdit
+lazy from archlint.fix import Precaution
+lazy from archlint.gate.deciding.new_findings import NewFindings
+lazy from archlint.gate.diff.classified_edits import ClassifiedEdit
+lazy from archlint.gate.diff.origin_lines import measurable_values, measured_origin_lines
 
 _Group = tuple["ListedEdit", list["ClassifiedEdit"]]
 
@@ -141,8 +138,6 @@ class ManifestFindings:
 
         The gate accepts a measurement. An edit that can't be one, such as a lower SLO, gets no lines.
         """
-        from archlint.gate.diff.origin_lines import measurable_values, measured_origin_lines
-
         blamed = {edit.change: edit for edits in hiding.values() for edit in edits}
         measurable = filter(measurable_values, self._edits.deleted_or_relaxed)
         unblamed = [edit for edit in measurable if edit.change not in blamed]

@@ -4,20 +4,18 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.priority import LOSS_OF_DATA, loses_stored_data, store_of
 from archlint.gate.deciding.fixed_findings import FixedFindings
 from archlint.plugin import WARNING, Check, Trait
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Edit, Report, ReportedFinding
-    from archlint.gate.deciding.new_findings import NewFindings
-    from archlint.gate.matching.findings import FindingMatches
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.production.identity import Address
+lazy from archlint.engine.findings.results import Edit, Report, ReportedFinding
+lazy from archlint.engine.reporting.advice import can_block
+lazy from archlint.gate.deciding.new_findings import NewFindings
+lazy from archlint.gate.matching.findings import FindingMatches
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.production.identity import Address
 
 _CLAIM = "PersistentVolumeClaim"
 _Line = tuple[str, int]
@@ -45,8 +43,6 @@ def advice_among(findings: Sequence[ReportedFinding], report: Report, selectors:
     """Return the fingerprints of the findings that the selectors of `--block` leave out."""
     if not selectors or not findings:
         return set()
-    from archlint.engine.reporting.advice import can_block
-
     checks = {rule.definition.code: rule.definition for rule in report.rules if isinstance(rule.definition, Check)}
     return {finding.fingerprint for finding in findings if not can_block(finding, checks.get(finding.code), selectors)}
 

@@ -3,18 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import NamedTuple, replace
 from archlint.engine.reporting.building import add_outcomes, report_file_finding
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.system_checks import empty_system, run_file_checks
 from archlint.plugin import ERROR, Check
 from archlint.production.parts import Origin, Part, SourceFile
-from archlint.common.records import NamedTuple, replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.engine.findings.results import Report, ReportedFinding
+lazy from archlint.engine.running.file_checks import FileSubject, FileSubjects
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.manifest.text.public_names import declared_names
 
 
 class ChangeCheckRun(NamedTuple):
@@ -35,8 +34,6 @@ def run_change_checks(
 
     The checks run on an empty placeholder system.
     """
-    from archlint.engine.running.file_checks import FileSubject, FileSubjects
-
     (system,) = empty_system(system_name, manifest).systems.values()
     subject = FileSubject(system, ("files", key), None, None, arguments)
     settings = change.context.settings_of(manifest)
@@ -72,8 +69,6 @@ def with_runs(report: Report, runs: Iterable[ChangeCheckRun]) -> Report:
 
 def _known_names(change: RevisionPair) -> Iterator[str]:
     """Yield the names that either revision declares."""
-    from archlint.manifest.text.public_names import declared_names
-
     for snapshot in (change.base, change.head):
         for system_snapshot in snapshot.system_snapshots.values():
             yield from declared_names(system_snapshot.data)

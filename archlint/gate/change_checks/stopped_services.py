@@ -3,25 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.requests.covers import runs_nothing
 from archlint.analysis.requests.graph import RequestGraph
+from archlint.common.phrases import listed
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import COMPONENT, fingerprint
 from archlint.engine.findings.places import route_of
+from archlint.engine.live.links.deployed_backends import guessed_flows
 from archlint.gate.change_checks.lost_ends import name_in, systems_around
 from archlint.gate.change_checks.runs import ChangeCheckRun, line_origin, run_change_checks
-from archlint.engine.live.links.deployed_backends import guessed_flows
 from archlint.manifest.origins import origins_of
-from archlint.common.phrases import listed
 from archlint.production.edited_fields import STOPPED, EditedField
-from archlint.common.records import replace
 from archlint.system.elements import Component, Dependency, Flow, System
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.production.traffic import Backend
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.production.traffic import Backend
 
 _MAX_NAMED = 4
 

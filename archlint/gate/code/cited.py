@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import technology_of
+from archlint.common.records import replace
 from archlint.engine.findings.code_notes import CodeNote, CodeNoteKind
 from archlint.engine.findings.fingerprint import fingerprint
-from archlint.engine.findings.results import FindingRemark, with_remarks
+from archlint.engine.findings.results import FindingRemark, ReportedFinding, with_remarks
 from archlint.gate.change_checks.runs import ChangeCheckRun, run_change_checks
 from archlint.gate.code.trials import CodeTrials
 from archlint.gate.code.values import citing_value
@@ -19,13 +19,9 @@ from archlint.manifest.pasted.origin_lines import value_line
 from archlint.plugin import Component, Trait
 from archlint.production.blind_spots import OriginsLine
 from archlint.production.cited_code import ChangedCode, Stake
-from archlint.common.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.code.edited import EditedCitedValue
-    from archlint.gate.code.manifests import CitingManifests
+lazy from archlint.gate.code.edited import EditedCitedValue
+lazy from archlint.gate.code.manifests import CitingManifests
 
 
 def report_edits(edited: Sequence[EditedCitedValue], manifests: CitingManifests) -> Iterator[ChangeCheckRun | CodeNote]:

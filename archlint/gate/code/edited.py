@@ -3,26 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
-from archlint.source_code.citations.citing import citation_for
-from archlint.source_code.citations.following import FollowedSpan
-from archlint.source_code.citations.locating import OriginalCode
-from archlint.source_code.citations.numbers import declared_numbers, shows
+from archlint.common.records import dataclass, replace
 from archlint.gate.code.implied import ImpliedValues, implied_by
 from archlint.gate.code.values import field_in_head, fields_citing, has_same_value
 from archlint.manifest.origins import place_of_origin
 from archlint.manifest.pasted.origin_lines import origin_line
 from archlint.production.blind_spots import OriginsLine
-from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.source_code.citations.audit import AuditedCitation
-    from archlint.source_code.citations.spans import CodeSpan
-    from archlint.source_code.citations.touched import EditedCitation
-    from archlint.gate.code.manifests import CitingManifest, CitingManifests
-    from archlint.gate.snapshots.values import FieldValue
-    from archlint.manifest.citations import CitedValue
+from archlint.source_code.citations.citing import citation_for
+from archlint.source_code.citations.following import FollowedSpan
+from archlint.source_code.citations.locating import OriginalCode
+from archlint.source_code.citations.numbers import declared_numbers, shows
+lazy from archlint.gate.code.manifests import CitingManifest, CitingManifests
+lazy from archlint.gate.snapshots.values import FieldValue
+lazy from archlint.manifest.citations import CitedValue
+lazy from archlint.source_code.citations.audit import AuditedCitation, audited_citation
+lazy from archlint.source_code.citations.spans import CodeSpan
+lazy from archlint.source_code.citations.touched import EditedCitation
 
 _PLACEHOLDER = "FILE:LINE"
 
@@ -87,7 +84,6 @@ def _values_citing(
 
 def _why_now_watched(old: CitedValue, base: CitingManifest, confirmation: CitedValue, head: CitingManifest) -> str:
     """Return why a confirmed origin is only watched, or "" if it is verified or never was."""
-    from archlint.source_code.citations.audit import audited_citation
 
     def audited(origin: CitedValue, citing: CitingManifest) -> Iterator[AuditedCitation]:
         values = (value for value in citing.locator.values if value.origin_path == origin.origin_path)

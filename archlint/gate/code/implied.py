@@ -3,11 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
-from archlint.source_code.citations.numbers import declared_numbers, is_declared_as, replacement
-from archlint.source_code.citations.safeguards import cut_of
-from archlint.source_code.citations.signs import has_sign, signs_of
+from archlint.common.records import dataclass, replace
 from archlint.gate.diff.effects import worst_value
 from archlint.gate.diff.owners import owner_of
 from archlint.gate.diff.secrets import secret_lines
@@ -15,12 +12,12 @@ from archlint.gate.snapshots.rewriting import FieldLocation, Rewrite
 from archlint.gate.snapshots.values import FieldValue, field_at
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.source_code.citations.touched import CodeVerdict, EditedCitation
-    from archlint.manifest.text.problems import Path
-    from archlint.production.cited_code import CodeEdit
+from archlint.source_code.citations.numbers import declared_numbers, is_declared_as, replacement
+from archlint.source_code.citations.safeguards import cut_of
+from archlint.source_code.citations.signs import has_sign, signs_of
+lazy from archlint.manifest.text.problems import Path
+lazy from archlint.production.cited_code import CodeEdit
+lazy from archlint.source_code.citations.touched import CodeVerdict, EditedCitation
 
 _CALLING = ("calls", "publishes")
 

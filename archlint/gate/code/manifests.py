@@ -4,26 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cached_property
-from typing import TYPE_CHECKING
 
+from archlint.common.records import NamedTuple
+from archlint.files.discovery import may_cite_code, shown_path
+from archlint.gate.change_checks.runs import unquoted_origin
+from archlint.gate.code.values import fields_citing
 from archlint.source_code.citations.change import code_change_of
 from archlint.source_code.citations.following import FollowedSpan
 from archlint.source_code.citations.locating import Locator
 from archlint.source_code.citations.source_files import CodeFile, Unreadable
-from archlint.gate.change_checks.runs import unquoted_origin
-from archlint.gate.code.values import fields_citing
-from archlint.files.discovery import may_cite_code, shown_path
-from archlint.common.records import NamedTuple
-
-if TYPE_CHECKING:
-    from archlint.source_code.citations.spans import CodeSpan
-    from archlint.engine.findings.results import Report
-    from archlint.gate.deciding.new_findings import NewFindings
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-    from archlint.gate.snapshots.values import FieldValue
-    from archlint.manifest.citations import CitedValue
-    from archlint.production.parts import Origin
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.gate.deciding.new_findings import NewFindings
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
+lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+lazy from archlint.gate.snapshots.values import FieldValue
+lazy from archlint.manifest.citations import CitedValue
+lazy from archlint.production.parts import Origin
+lazy from archlint.source_code.citations.spans import CodeSpan
 
 
 class CitingManifest(NamedTuple):

@@ -4,26 +4,23 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Container, Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import listed
+from archlint.common.records import replace
+from archlint.engine.findings.code_notes import CodeNote, CodeNoteKind
+from archlint.engine.findings.results import FileVerdict
+from archlint.files.git import FETCH_ALL
+from archlint.gate.code.edited import NewPlace, confirming_line
+from archlint.gate.code.values import citing_value, field_in_head, fields_citing, has_same_value
+from archlint.production.blind_spots import OriginsLine, how_to_paste
+from archlint.production.cited_code import ChangedCode
 from archlint.source_code.citations.locating import LostReason
 from archlint.source_code.citations.missing import verification_of
 from archlint.source_code.citations.spans import cited_span
-from archlint.engine.findings.code_notes import CodeNote, CodeNoteKind
-from archlint.engine.findings.results import FileVerdict
-from archlint.gate.code.edited import NewPlace, confirming_line
-from archlint.gate.code.values import citing_value, field_in_head, fields_citing, has_same_value
-from archlint.files.git import FETCH_ALL
-from archlint.common.phrases import listed
-from archlint.production.blind_spots import OriginsLine, how_to_paste
-from archlint.production.cited_code import ChangedCode
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.source_code.citations.touched import UnlocatedCitation
-    from archlint.gate.code.manifests import CitingManifest, CitingManifests
-    from archlint.gate.snapshots.values import FieldValue
-    from archlint.manifest.citations import CitedValue, CodeCitation
+lazy from archlint.gate.code.manifests import CitingManifest, CitingManifests
+lazy from archlint.gate.snapshots.values import FieldValue
+lazy from archlint.manifest.citations import CitedValue, CodeCitation
+lazy from archlint.source_code.citations.touched import UnlocatedCitation
 
 _MISSING_NAMED = 5
 _REASONS = {

@@ -6,7 +6,6 @@ import os
 import posixpath
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.engine.changed_code import retried_writes_of
 from archlint.engine.findings.code_notes import CodeNote
@@ -16,14 +15,15 @@ from archlint.gate.change_checks.runs import ChangeCheckRun, run_change_checks
 from archlint.gate.suppression.diff import SuppressionDiff
 from archlint.plugin import WARNING, Check
 from archlint.production.cited_code import UncitedPayment
-
-if TYPE_CHECKING:
-    from archlint.source_code.citations.new_retries import LocatedWrite
-    from archlint.gate.code.edited import EditedCitedValue
-    from archlint.gate.code.manifests import CitingManifests
-    from archlint.gate.snapshots.values import FieldValue
-    from archlint.production.parts import Origin
-    from archlint.source_code.retries.detector import RetriedWrite
+lazy from archlint.analysis.duplicates.key_windows import key_lifetime
+lazy from archlint.analysis.timing.backoff import time_of_retries
+lazy from archlint.gate.code.edited import EditedCitedValue
+lazy from archlint.gate.code.manifests import CitingManifests
+lazy from archlint.gate.snapshots.values import FieldValue
+lazy from archlint.knowledge.catalogue import catalogue_with
+lazy from archlint.production.parts import Origin
+lazy from archlint.source_code.citations.new_retries import LocatedWrite
+lazy from archlint.source_code.retries.detector import RetriedWrite
 
 _SAFEGUARDS = frozenset({"idempotency", "dedupe", "guard"})
 _MANIFEST_OF_RUN = "archlint.yaml"
@@ -125,10 +125,6 @@ def _subject(located: LocatedWrite, citation: str, manifests: CitingManifests) -
 
 def _outlasted_lifetime(write: RetriedWrite) -> float | None:
     """Return the seconds for which the provider keeps a key, if a job's retries take longer, and otherwise None."""
-    from archlint.analysis.duplicates.key_windows import key_lifetime
-    from archlint.analysis.timing.backoff import time_of_retries
-    from archlint.knowledge.catalogue import catalogue_with
-
     lifetime = key_lifetime([catalogue_with().technology(write.provider.id)]) if write.provider else None
     library = catalogue_with().technology(write.backoff_of)
     seconds = time_of_retries(library, write.retries, write.delay)

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
-from archlint.source_code.citations.touched import EditedCitation, UnlocatedCitation
+from archlint.common.records import dataclass
 from archlint.engine.findings.code_notes import CodeNote, merged_notes
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
 from archlint.gate.change_checks.runs import ChangeCheckRun
@@ -21,10 +20,8 @@ from archlint.gate.code.origins import (
 from archlint.gate.code.retried import RetriedWriteReview
 from archlint.gate.code.uncited import report_new_work
 from archlint.production.cited_code import ChangedCode, UncitedPayment
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.gate.deciding.new_findings import NewFindings
+from archlint.source_code.citations.touched import EditedCitation, UnlocatedCitation
+lazy from archlint.gate.deciding.new_findings import NewFindings
 
 _Result = ChangeCheckRun | CodeNote | FileVerdict
 

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.running.trial_budget import FOR_CITED_CODE, TrialBudget
 from archlint.gate.change_checks.manifest_findings import ManifestFindings
 from archlint.gate.deciding.new_findings import NewFindings
-from archlint.engine.running.trial_budget import FOR_CITED_CODE, TrialBudget
 from archlint.plugin import WARNING
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.gate.snapshots.rewriting import Rewrite
+lazy from archlint.engine.findings.results import Report, ReportedFinding
+lazy from archlint.gate.snapshots.rewriting import Rewrite
 
 
 class CodeTrials:

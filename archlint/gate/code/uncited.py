@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.engine.findings.code_notes import CodeNote
 from archlint.source_code.citations.new_work import WorkInCode, WorkKind
 from archlint.source_code.citations.touched import EditedCitation, UnlocatedCitation
-from archlint.engine.findings.code_notes import CodeNote
-
-if TYPE_CHECKING:
-    from archlint.gate.code.manifests import CitingManifest, CitingManifests
+lazy from archlint.gate.code.manifests import CitingManifest, CitingManifests
 
 
 def report_new_work(

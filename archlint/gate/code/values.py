@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.engine.findings.code_notes import CitingValue
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.gate.diff.owners import label_of, owner_of
@@ -12,11 +10,9 @@ from archlint.gate.snapshots.values import FieldValue, field_at
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.origins import values_named
 from archlint.manifest.text.tree import ABSENT, value_at
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.pairing import ElementPairing
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-    from archlint.manifest.citations import CitedValue
+lazy from archlint.gate.matching.pairing import ElementPairing
+lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+lazy from archlint.manifest.citations import CitedValue
 
 
 def fields_citing(value: CitedValue, snapshot: SystemSnapshot) -> list[FieldValue]:

@@ -7,20 +7,19 @@ import os
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING
+lazy from tempfile import TemporaryDirectory
 
+from archlint.common.notes import Note
+from archlint.common.records import replace
 from archlint.engine.configuration.search import NO_CONFIGURATION
 from archlint.engine.linting import load_catalogue
 from archlint.files.discovery import READ_AT_MOST, shown_path
 from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
-from archlint.common.notes import Note
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.request import Request
-    from archlint.files.tree import Tree
-    from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.engine.request import Request
+lazy from archlint.files.tree import Tree
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.reading import CatalogueFile
 
 _KEYS_OF_LIMITS = ("slug", "name", "kinds", "aliases", "modes", "usual_modes", "plans", "settings", "limits")
 """The keys of a technology file that name it and give its limits. Others, such as `duplicates`, can remove findings."""
@@ -85,8 +84,6 @@ def _base_paths(request: Request, key: str) -> Iterator[tuple[tuple[Path, ...], 
 
 def _added_technologies(folders: Sequence[Path], base: Catalogue) -> dict[str, bytes]:
     """Return a file with the limits of each technology in these valid folders whose name the base doesn't know."""
-    from archlint.knowledge.reading import CatalogueFile
-
     added = {}
     for file in (file for folder in folders for file in sorted(folder.glob("*.yaml"))):
         data = CatalogueFile(file).data
@@ -114,8 +111,6 @@ def _contents(path: str, tree: Tree) -> dict[str, bytes]:
 @contextmanager
 def _folder_with(contents: Mapping[str, bytes]) -> Iterator[Path]:
     """Yield a temporary folder with these files, by their relative paths."""
-    from tempfile import TemporaryDirectory
-
     with TemporaryDirectory() as folder:
         for name, content in contents.items():
             file = Path(folder, name)

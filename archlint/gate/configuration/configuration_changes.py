@@ -3,31 +3,28 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import listed
+from archlint.common.records import NamedTuple
 from archlint.engine.findings.fingerprint import fingerprint
 from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.priority import priority
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
-from archlint.gate.configuration.disabled_checks import RelaxedCheck, find_relaxations
-from archlint.gate.configuration.dropped_plugins import dropped_plugins, edited_configurations
-from archlint.gate.suppression.diff import SuppressionDiff
-from archlint.gate.suppression.existing_suppressions import suppressed_name
 from archlint.engine.registry.plugins import find_entry_points
 from archlint.engine.running.subjects import CODE_SUBJECTS
 from archlint.engine.suppression.marking import with_findings
 from archlint.files.discovery import shown_path
+from archlint.gate.configuration.disabled_checks import RelaxedCheck, find_relaxations
+from archlint.gate.configuration.dropped_plugins import dropped_plugins, edited_configurations
+from archlint.gate.suppression.diff import SuppressionDiff
+from archlint.gate.suppression.existing_suppressions import suppressed_name
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Place
-from archlint.common.phrases import listed
 from archlint.plugin import WARNING, Check, Trait
-from archlint.common.records import NamedTuple
-
-if TYPE_CHECKING:
-    from archlint.gate.context import GateContext
-    from archlint.gate.result import EnvironmentResult
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.files.revision import Revision
+lazy from archlint.files.revision import Revision
+lazy from archlint.gate.context import GateContext
+lazy from archlint.gate.result import EnvironmentResult
+lazy from archlint.gate.revision_pair import RevisionPair
 
 
 class ConfigurationChange(NamedTuple):

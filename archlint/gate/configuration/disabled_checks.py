@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass, replace
 from archlint.engine.configuration.search import Configuration
 from archlint.engine.configuration.settings import Settings, SettingsFinder, SettingsOf
 from archlint.engine.registration import load_registry
@@ -14,10 +14,7 @@ from archlint.engine.running.deferral import load_check
 from archlint.engine.running.profiles import PROFILES
 from archlint.files.gitignore import TrackedExclusion
 from archlint.plugin import ERROR, INFO, WARNING, Check, Severity
-from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.engine.request import Request
+lazy from archlint.engine.request import Request
 
 _FAILING = {"info": (INFO, WARNING, ERROR), "warning": (WARNING, ERROR), "error": (ERROR,), "never": ()}
 """The severities that fail a run, by its `fail-on`."""

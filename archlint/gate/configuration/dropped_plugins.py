@@ -5,17 +5,14 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.file import NAMES, PYPROJECT, ConfigurationFile, read
 from archlint.engine.configuration.packaged import PREFIX
 from archlint.engine.configuration.requirements import RequirementError, parse_requirement
 from archlint.files.errors import UsageError
-
-if TYPE_CHECKING:
-    from archlint.engine.configuration.search import Configurations
-    from archlint.files.files import Files
-    from archlint.files.revision import Revision
+lazy from archlint.engine.configuration.search import Configurations
+lazy from archlint.files.files import Files
+lazy from archlint.files.revision import Revision
 
 
 def edited_configurations(revision: Revision) -> list[str]:

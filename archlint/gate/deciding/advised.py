@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.gate.snapshots.values import as_text, long_form
@@ -12,13 +11,12 @@ from archlint.manifest.overrides import REMOVE
 from archlint.manifest.text.short_forms import long_form_at
 from archlint.plugin import WARNING
 from archlint.system.elements import NONE
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import AdvisedValue, ReportedFinding
-    from archlint.gate.diff.fields import ChangedField
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-    from archlint.manifest.text.problems import Path as FieldPath
+lazy from archlint.engine.findings.results import AdvisedValue, ReportedFinding
+lazy from archlint.engine.running.advised_values import UnfitValueError, fields_of
+lazy from archlint.gate.diff.fields import ChangedField
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+lazy from archlint.manifest.text.problems import Path as FieldPath
 
 
 def advised_lines(change: RevisionPair) -> set[tuple[str, int]]:
@@ -93,8 +91,6 @@ def _is_within(path: FieldPath, outer: FieldPath) -> bool:
 
 def _fields_in(snapshot: SystemSnapshot, advised: Iterable[AdvisedValue]) -> Iterator[tuple[FieldPath, object]]:
     """Yield the path and the data of each advised value that fits this manifest."""
-    from archlint.engine.running.advised_values import UnfitValueError, fields_of
-
     for value in advised:
         if value.file == snapshot.document.name:
             # A value that only describes a step, such as "lower", is no data.

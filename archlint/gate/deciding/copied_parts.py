@@ -5,15 +5,13 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.diff.lines import ChangedFile
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.files.inventory import Entry
-    from archlint.production.changes import Revisions
-    from archlint.production.identity import Address
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.files.inventory import Entry
+lazy from archlint.gate.diff.lines import ChangedFile
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.production.changes import Revisions
+lazy from archlint.production.identity import Address
 
 _ARCHIVE_ENDING = re.compile(r"-v?\d+\.\d+\.\d.*")
 _PATH = re.compile(r"[\w./-]+")

@@ -3,23 +3,20 @@
 from __future__ import annotations
 
 from functools import cache, cached_property
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.engine.findings.results import FindingRemark, with_first_remarks, with_remarks
+from archlint.common.phrases import listed
+from archlint.common.records import replace
+from archlint.engine.findings.results import FindingRemark, ReportedFinding, with_first_remarks, with_remarks
+from archlint.engine.running.worse import has_worsened
 from archlint.gate.diff.declared_values import as_base_rewrites, newly_declared_links, newly_declared_values
 from archlint.gate.diff.fields import ChangedField, rollback_of
 from archlint.gate.matching.findings import FindingMatches
-from archlint.engine.running.worse import has_worsened
-from archlint.common.phrases import listed
 from archlint.plugin import WARNING
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
+lazy from archlint.gate.diff.accompanying import AccompanyingEdits
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 _MAX_PEAK_GROWTH = 2
 
@@ -109,8 +106,6 @@ class DocumentedRisks:
         values = list(newly_declared_values(self._changes[pair], pair.pairing))
         if not values or len(self._revision.changed) < 2:  # the manifest is one of them
             return dict.fromkeys(values, "")
-        from archlint.gate.diff.accompanying import AccompanyingEdits
-
         edits = AccompanyingEdits(pair, self._revision)
         return {value: edits.file_changed_with(value.either) for value in values}
 

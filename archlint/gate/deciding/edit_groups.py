@@ -5,18 +5,16 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.listed_edits import EditGroup, WrittenEdit
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.gate.attribution.edit_words import edit_of_listed
 from archlint.plugin import WARNING, Trait
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.engine.findings.results import Report, ReportedFinding
+lazy from archlint.gate.diff.comment_lines import lines_that_take_comments
+lazy from archlint.gate.revision_pair import RevisionPair
 
 Line = tuple[str, int]
 _WEAKENING_EFFECTS = ("weakened", "cut", "deleted")
@@ -87,8 +85,6 @@ class EditGroups:
             if file in manifests:
                 yield from ((file, line) for line in lines)
                 continue
-            from archlint.gate.diff.comment_lines import lines_that_take_comments
-
             yield from ((file, line) for line in lines_that_take_comments(context.file(file), lines))
 
     @cached_property

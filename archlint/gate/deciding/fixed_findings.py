@@ -4,19 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from functools import cache, cached_property
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.gate.matching.finding_keys import key_of
 from archlint.engine.running.runner import EVALUATION
+from archlint.gate.matching.finding_keys import key_of
 from archlint.plugin import Trait
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.deciding.missing_values import MissingValues
-    from archlint.gate.deciding.retired_work import Retirement
-    from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.gate.deciding.advised import advised_lines
+lazy from archlint.gate.deciding.missing_values import MissingValues
+lazy from archlint.gate.deciding.retired_work import Retirement
+lazy from archlint.gate.revision_pair import RevisionPair
 
 
 class FixedFindings:
@@ -29,8 +27,6 @@ class FixedFindings:
         self._retirement = cache(self._retirement_in)
 
     def _retirement_in(self, system: str) -> Retirement:
-        from archlint.gate.deciding.retired_work import Retirement  # only needed if a finding is gone
-
         return Retirement(self._matching.pair(system), self._causes(system).fields)
 
     @cached_property
@@ -43,8 +39,6 @@ class FixedFindings:
                 weakened.add((edit.pair.name, edit.component, location.snapshot.line_of(location.path)))
         if not weakened:
             return set()
-        from archlint.gate.deciding.advised import advised_lines
-
         advised = self._change.analysis(advised_lines)
         return {(system, component) for system, component, line in weakened if line not in advised}
 
@@ -174,8 +168,6 @@ class FixedFindings:
 
     @cached_property
     def _missing_values(self) -> MissingValues:
-        from archlint.gate.deciding.missing_values import MissingValues
-
         return MissingValues(self._change)
 
 

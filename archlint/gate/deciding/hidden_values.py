@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.importers.drafting.resources import Cloud
 from archlint.production.changed_settings import Setting
-from archlint.production.parts import UNKNOWN_TEXT
+from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.safeguards import path_of
 from archlint.production.values import Value
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.fingerprint import Route
-    from archlint.gate.diff.fields import ChangedField
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.production.changes import Revisions
-    from archlint.production.parts import Origin
-    from archlint.production.programs import Program
-    from archlint.production.programs import Value as Word
+lazy from archlint.engine.findings.fingerprint import Route
+lazy from archlint.gate.diff.fields import ChangedField
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.production.changes import Revisions
+lazy from archlint.production.programs import Program
+lazy from archlint.production.programs import Value as Word
 
 
 def newly_hidden_fields(pair: SystemPair, fields: Mapping[Route, ChangedField]) -> list[Route]:

@@ -4,22 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import cache
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import Route, route_steps
-from archlint.engine.findings.results import THERE
+from archlint.engine.findings.results import THERE, Report, ReportedFinding
+from archlint.engine.suppression.undecided import UnevaluatedPlaces
 from archlint.gate.diff.classification import goes_with_old_key
 from archlint.gate.diff.declared_values import no_longer_declared_links
 from archlint.gate.diff.fields import ChangedField, overlap
 from archlint.gate.matching.finding_keys import key_of
-from archlint.engine.suppression.undecided import UnevaluatedPlaces
 from archlint.manifest.field_paths import split_route
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.gate.matching.findings import FindingMatches
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.deciding.hidden_values import newly_hidden_fields, newly_hidden_lines
+lazy from archlint.gate.matching.findings import FindingMatches
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.revision_pair import RevisionPair
 
 
 class MissingValues:
@@ -105,14 +102,10 @@ class MissingValues:
         fields = _fields_without_value(changed) | versionless
         if not fields:
             return []
-        from archlint.gate.deciding.hidden_values import newly_hidden_fields
-
         return newly_hidden_fields(pair, fields)
 
 
 def _find_hidden_lines(pair: SystemPair) -> set[str]:
-    from archlint.gate.deciding.hidden_values import newly_hidden_lines
-
     return newly_hidden_lines(pair)
 
 

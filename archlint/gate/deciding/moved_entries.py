@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.requests.units import starts_of, units_of
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
 
 
 def behind_moved_entries(pair: SystemPair) -> set[str]:

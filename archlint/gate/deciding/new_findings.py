@@ -3,22 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
+from archlint.common.records import replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.priority import by_urgency, is_data_loss, is_single_point
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
-from archlint.gate.deciding.reasons import NotNewReason, documented_risks_of, why_not_new
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.worsened_findings import AcceptedLevel
+from archlint.gate.deciding.reasons import NotNewReason, documented_risks_of, why_not_new
 from archlint.plugin import WARNING
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-    from archlint.gate.spread.newly_affected import Affected
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
+lazy from archlint.gate.spread.newly_affected import Affected
 
 SUPPRESSOR_NAME = "new-since"
 

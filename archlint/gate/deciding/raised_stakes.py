@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.duplicates.harm import Harm, harm_at_targets
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.worse import has_worsened
 from archlint.plugin import Known
 from archlint.system.elements import Caller
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.gate.revision_pair import RevisionPair
 
 _NOTABLE_GROWTH = 2
 

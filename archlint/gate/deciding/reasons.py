@@ -14,12 +14,13 @@ Two rules need more than one comparison, and so have no row: a new environment i
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING
 
 from archlint.analysis.requests.covers import runs_nothing
+from archlint.common.records import dataclass
 from archlint.engine.findings.between_systems import subject_of, target_in_other_system
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice, is_single_point
+from archlint.engine.running.worse import has_worsened
 from archlint.gate.deciding.fixed_findings import FixedFindings
 from archlint.gate.matching.finding_keys import (
     has_less_exposure,
@@ -28,20 +29,21 @@ from archlint.gate.matching.finding_keys import (
     is_milder_for_one_instance,
     is_same_limit,
 )
-from archlint.engine.running.worse import has_worsened
 from archlint.manifest.models import EDGE_KEYS
 from archlint.plugin import WARNING, Trait
-from archlint.common.records import dataclass
 from archlint.system.elements import Component
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.deciding.documented_risks import DocumentedRisks
-    from archlint.gate.diff.fields import ChangedField
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.production.changes import Revisions
-    from archlint.production.identity import Address
-    from archlint.production.model import Production
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.gate.deciding.copied_parts import is_copied_in
+lazy from archlint.gate.deciding.documented_risks import DocumentedRisks
+lazy from archlint.gate.deciding.moved_entries import behind_moved_entries
+lazy from archlint.gate.deciding.raised_stakes import has_more_at_stake
+lazy from archlint.gate.deciding.repaired_neighbours import is_revealed_by_repair
+lazy from archlint.gate.diff.fields import ChangedField
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.production.changes import Revisions
+lazy from archlint.production.identity import Address
+lazy from archlint.production.model import Production
+lazy from archlint.production.verdicts.alarms import SEVERAL
 
 _MIN_SIBLINGS = 2
 RAISES_STAKES = "it only has more at stake, which doesn't block for this risk"
@@ -77,8 +79,6 @@ def only_raises_stakes(finding: ReportedFinding, change: RevisionPair) -> bool:
         return False
     if not change.edits.declared or not change.matching_as_written.existed_before(finding):
         return False
-    from archlint.gate.deciding.raised_stakes import has_more_at_stake
-
     return has_more_at_stake(finding, change)
 
 
@@ -127,8 +127,6 @@ def documented_risks_of(change: RevisionPair) -> DocumentedRisks | None:
     """Return the existing risks that manifest edits only document, or None if no manifest is edited."""
     if not change.edits.pairs_with_edited_manifest:
         return None
-    from archlint.gate.deciding.documented_risks import DocumentedRisks
-
     return change.analysis(DocumentedRisks)
 
 
@@ -210,8 +208,6 @@ def _was_masked_by_neighbour(finding: ReportedFinding, change: RevisionPair) -> 
     """Return whether the risk is unchanged, and only shows because the change repairs another component."""
     if Trait.MASKED_BY_NEIGHBOURS not in finding.traits and not is_single_point(finding):
         return False
-    from archlint.gate.deciding.repaired_neighbours import is_revealed_by_repair
-
     return is_revealed_by_repair(finding, change)
 
 
@@ -259,8 +255,6 @@ def _was_unread(finding: ReportedFinding, change: RevisionPair) -> bool:
     coverage = change.coverage_diff(finding.system)
     if not coverage.regained:
         return False
-    from archlint.gate.deciding.copied_parts import is_copied_in
-
     edits = change.causes(finding.system).suspects(finding)
     if is_copied_in(finding, change.matching.pair(finding.system), coverage.regained, change.context.file):
         # The local copy of a remote chart or module isn't an edit, so drop the new values of added files.
@@ -282,8 +276,6 @@ def _follows_from_first_alarms(finding: ReportedFinding, change: RevisionPair) -
     pair = change.matching.pair(finding.system)
     if pair.revisions is None or not finding.path.endswith((".alert", ".alert_at")):
         return False
-    from archlint.production.verdicts.alarms import SEVERAL
-
     base_alarms = _alarms_of(pair.revisions.before)
     alarms_needed_to_report = SEVERAL if finding.path.endswith(".alert_at") else 1
     if len(base_alarms) >= alarms_needed_to_report:
@@ -343,8 +335,6 @@ def _only_has_new_caller(finding: ReportedFinding, change: RevisionPair) -> bool
     only_severity_rose = base_finding is not None and finding.exposure is None
     if adds_component and has_deployment_files and only_severity_rose:
         return True
-    from archlint.gate.deciding.moved_entries import behind_moved_entries
-
     # Or they come from a moved entry point. Some checks are silent until users are affected, so a base finding is only
     # required for a deployed object, which may have edits that no field shows.
     is_on_deployed_object = finding.address is not None

@@ -4,18 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import cache
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.running.worse import has_worsened
 from archlint.gate.diff.effects import effect_of, strain_of
 from archlint.gate.diff.fields import ChangedField
-from archlint.engine.running.worse import has_worsened
 from archlint.plugin import Known, Trait
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.gate.revision_pair import RevisionPair
 
 _REDUNDANCY = frozenset(("failover", "fallback", "replication"))
 """The safeguards that aren't counts. Others, such as a timeout, change how requests behave and can add a risk."""

@@ -5,20 +5,16 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import ALARMS, COMPONENT, Route
-from archlint.engine.findings.results import THERE
+from archlint.engine.findings.results import THERE, ReportedFinding
 from archlint.gate.diff.fields import ChangedField
 from archlint.gate.matching.finding_keys import key_of
 from archlint.manifest.field_paths import split_route, targets_of_link
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.production.identity import Address
-    from archlint.production.model import Production
-    from archlint.production.resources import Resource
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.production.identity import Address
+lazy from archlint.production.model import Production
+lazy from archlint.production.resources import Resource
 
 _COUNT_FIELDS = (("replicas",), ("nodes",), ("replicas", "max"), ("nodes", "max"))
 _SCHEDULE_FIELDS = (("every",), ("at",))

@@ -8,19 +8,16 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.priority import is_single_point
 from archlint.gate.diff.effects import strain_of
 from archlint.gate.matching.finding_keys import key_of
 from archlint.plugin import WARNING, Trait
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.attribution.causes import CauseFinder
-    from archlint.gate.diff.fields import ChangedField
-    from archlint.gate.matching.systems import SystemPair
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.gate.attribution.causes import CauseFinder
+lazy from archlint.gate.diff.fields import ChangedField
+lazy from archlint.gate.matching.systems import SystemPair
 
 _CAPACITY_TRAITS = frozenset(
     {Trait.GROWS_WITH_LOAD, Trait.MARGIN, Trait.OVERLOAD, Trait.PARTITION_LOAD, Trait.SHARED_BUDGET}

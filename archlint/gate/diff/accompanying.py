@@ -4,22 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cache, cached_property
-from typing import TYPE_CHECKING
 
-from archlint.source_code.citations.change import code_change_of
-from archlint.gate.diff.owners import owner_of
 from archlint.files.discovery import shown_path
+from archlint.gate.diff.owners import owner_of
 from archlint.manifest.field_paths import targets_of_link
 from archlint.manifest.text.tree import value_at
 from archlint.production.changed_settings import ChangedSettings, Setting
 from archlint.production.safeguards import path_of
+from archlint.source_code.citations.change import code_change_of
 from archlint.system.build import COMPONENT_SECTIONS
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-    from archlint.gate.snapshots.values import FieldValue
-    from archlint.files.revision import Difference
+lazy from archlint.files.revision import Difference
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+lazy from archlint.gate.snapshots.values import FieldValue
 
 
 class AccompanyingEdits:

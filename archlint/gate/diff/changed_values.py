@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator
 
+from archlint.common.records import NamedTuple, dataclass, field
 from archlint.gate.diff.key_edits import edits_in, lines_of, steps_of
 from archlint.gate.diff.line_values import HEADING, ComputedValue, assignments_on, edits_on_lines
 from archlint.gate.diff.lines import NUMBER_OR_BOOLEAN, ChangedFile
 from archlint.production.parts import Part
 from archlint.production.value_edits import ValueEdit
-from archlint.common.records import NamedTuple, dataclass, field
 
 _MAX_HUNK_LINES = 40
 """In a longer hunk, a key does not tell which base line a head line replaces."""

@@ -19,6 +19,8 @@ from archlint.manifest.field_paths import key_route
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.units import parse_quantity
 from archlint.system.elements import Component, stated
+lazy from archlint.gate.diff.brought_safeguards import safeguards_brought_by
+lazy from archlint.gate.diff.moved_shares import is_moved_share
 
 
 def is_measurement(change: ChangedField) -> bool:
@@ -36,9 +38,6 @@ def is_brought_by_technology(change: ChangedField) -> bool:
     """Return whether a deleted field is a safeguard that the component's new technology brings."""
     if change.head is not None or (component := _with_other_technology(change)) is None:
         return False
-    # Imported here: few changes replace a technology, and the hook must start fast.
-    from archlint.gate.diff.brought_safeguards import safeguards_brought_by
-
     effect = effect_of(change)
     return effect is not None and effect.name in safeguards_brought_by(component)
 
@@ -162,8 +161,6 @@ def _only_moves_traffic(change: ChangedField) -> bool:
     """Return whether a lowered `share` or `rate` only moves traffic to the component's other calls or publishes."""
     if owner_of(change.location.path).keys not in (("share",), ("rate",)):
         return False
-    from archlint.gate.diff.moved_shares import is_moved_share
-
     return is_moved_share(change)
 
 

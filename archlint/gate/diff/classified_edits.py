@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from functools import cache, cached_property
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.gate.diff.classification import EditClassifier, is_brought_by_technology, is_measurement
 from archlint.gate.diff.effects import EditEffect
@@ -15,11 +15,10 @@ from archlint.gate.matching.elements import ElementId, element_at, references_in
 from archlint.gate.matching.systems import SystemPair, changed_pairs
 from archlint.gate.snapshots.rewriting import FieldLocation, Rewrite
 from archlint.gate.snapshots.values import FieldValue
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.pairing import ElementPairing
-    from archlint.gate.matching.successors import Successor, Successors
+lazy from archlint.gate.diff.declared_values import of_unreplaced_elements
+lazy from archlint.gate.diff.peers import additions_unlike_peers
+lazy from archlint.gate.matching.pairing import ElementPairing
+lazy from archlint.gate.matching.successors import Successor, Successors
 
 _CALLER_SPECIFIC_KEYS = frozenset({"in", "share", "per_request", "pool"})
 """These fields of a link depend on the other work of its holder, so they do not move with it."""
@@ -179,8 +178,6 @@ class ClassifiedEdits:
             values = [value for change in self.diff(pair) for value in change.leaves() if is_measurement(value)]
             if not values:
                 continue
-            from archlint.gate.diff.declared_values import of_unreplaced_elements
-
             for value in of_unreplaced_elements(values, self.diff(pair)):
                 head = value.head
                 if value.base_location and head and head.origin:
@@ -207,8 +204,6 @@ class ClassifiedEdits:
         """Return where the change moves work, or None if it cannot move any."""
         if not self.pairing.may_move_work:
             return None
-        from archlint.gate.matching.successors import Successors
-
         return Successors(self.pairing)
 
     @cached_property
@@ -222,8 +217,6 @@ class ClassifiedEdits:
         )
         # A new service may be split off from an existing one, even if nothing is removed.
         if adds_service:
-            from archlint.gate.diff.peers import additions_unlike_peers
-
             successors += additions_unlike_peers(pairing)
         return successors
 

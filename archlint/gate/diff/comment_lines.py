@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.needed_ignores import WITHOUT_HASH_COMMENTS
 from archlint.engine.live.ignore_comments import comments_in
 from archlint.importers.reading.files import ParsedFile
-
-if TYPE_CHECKING:
-    from archlint.gate.diff.lines import ChangedFile
+lazy from archlint.gate.diff.lines import ChangedFile
 
 _PROBE = "# archlint: ignore[CODE] reason"
 

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 from pathlib import PurePath
-from typing import TYPE_CHECKING
 
 import yaml
 
-from archlint.gate.diff.lines import TEMPLATE_CODE, without_comment
+from archlint.common.speedups.yaml_import import LOADER
 from archlint.files.errors import UsageError
+from archlint.gate.diff.lines import TEMPLATE_CODE, without_comment
 from archlint.manifest.text.comments import may_have_directives
 from archlint.manifest.text.decoding import decode_text
-from archlint.common.speedups.yaml_import import LOADER
-
-if TYPE_CHECKING:
-    from archlint.files.revision import Revision
+lazy from archlint.files.revision import Revision
 
 _FOLDERS_OF_TEXTS = frozenset({"templates", "files"})
 """A chart prints the files in these as they stand, with their comments."""

@@ -7,17 +7,17 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
 from posixpath import basename
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.files.discovery import shown_path
 from archlint.files.inventory import Contents, Entry
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Edit
-    from archlint.gate.diff.lines import ChangedFile
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.production.identity import Address
+lazy from archlint.engine.findings.results import Edit
+lazy from archlint.gate.diff.changed_values import has_new_content
+lazy from archlint.gate.diff.lines import ChangedFile
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.production.certainty import Guess
+lazy from archlint.production.identity import KUBERNETES, Address
+lazy from archlint.production.references import broken_references
 
 _HARMLESS_ROLES = ("deploys", "describes", "unread", "unused")
 """Roles of a part that is still read, is listed as unread, or that nothing deploys any more."""
@@ -87,8 +87,6 @@ class CoverageDiff:
         was_file_broken = any(part.is_rejected for part in enclosing)
         if was_file_broken:
             # Repairing the syntax rewrites lines, so only an added line or another value is a real edit.
-            from archlint.gate.diff.changed_values import has_new_content
-
             return not has_new_content(file, edit.line)
 
         # Defaults stand in for a broken part's values. Without such a part, an old value proves a real edit.
@@ -155,8 +153,6 @@ class CoverageDiff:
 
         It does not if the change deletes that on purpose and adds an unrelated part.
         """
-        from archlint.production.certainty import Guess
-
         if self._loses_what_is_needed:
             return True
         guesses = self._pair.base_draft.production.guesses() if self._pair.base_draft else {}
@@ -182,16 +178,12 @@ class CoverageDiff:
 
         The checks for these report nothing, because a new unread part may hold them.
         """
-        from archlint.production.references import broken_references
-
         has_claims = any(address.type in ("PersistentVolumeClaim", "StatefulSet") for address in self._vanished_files)
         return has_claims or bool(self._pair.revisions and any(broken_references(self._pair.revisions)))
 
     @cached_property
     def _loses_only_plain_objects(self) -> bool:
         """Return whether only harmless Kubernetes objects vanish, such as an unused ConfigMap. That hides no risk."""
-        from archlint.production.identity import KUBERNETES
-
         is_plain = not self._vanished_components and all(
             address.format == KUBERNETES for address in self._vanished_files
         )

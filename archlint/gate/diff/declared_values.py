@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.places import route_of
@@ -14,17 +13,15 @@ from archlint.gate.diff.owners import owner_of
 from archlint.gate.matching.elements import references_in
 from archlint.gate.snapshots.rewriting import NEW_ITEM, FieldLocation, Rewrite
 from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-from archlint.gate.snapshots.values import element_at, field_at
+from archlint.gate.snapshots.values import FieldValue, element_at, field_at
 from archlint.manifest.field_paths import targets_of_link
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.origins import ValueOrigin
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
 from archlint.system.elements import Component, Element, Item, stated
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.pairing import ElementPairing
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.snapshots.values import FieldValue
+lazy from archlint.gate.matching.pairing import ElementPairing
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.manifest.layering import is_guessed_call_field
 
 _IDENTITY_KEYS = frozenset({"technology", "name", "to", "any_of", "from", "on", "entry"})
 """If one of these changes, the fields beside it describe something new."""
@@ -172,8 +169,6 @@ def _is_assumed_by_importer(field: FieldValue) -> bool:
     draft = field.snapshot.draft
     if draft is None or not field.snapshot.is_drafted(field.path):
         return False
-    from archlint.manifest.layering import is_guessed_call_field
-
     origins = (ValueOrigin(leaf.path, draft.layers.origins.get(leaf.path, "")) for _, leaf in field.leaves())
     return is_guessed_call_field(field.path) or all(origin.is_assumed for origin in origins)
 

@@ -4,18 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cache
-from typing import TYPE_CHECKING
 
-from archlint.manifest.origins import origins_of, place_of_origin
+from archlint.manifest.origins import ValueOrigin, origins_of, place_of_origin
 from archlint.manifest.text.reader import OriginOverride
-
-if TYPE_CHECKING:
-    from archlint.gate.diff.classified_edits import ClassifiedEdits
-    from archlint.gate.diff.fields import ChangedField
-    from archlint.gate.matching.successors import Successor
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.manifest.origins import ValueOrigin
-    from archlint.manifest.text.problems import Path
+lazy from archlint.gate.diff.classified_edits import ClassifiedEdits
+lazy from archlint.gate.diff.fields import ChangedField
+lazy from archlint.gate.matching.successors import Successor
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.manifest.text.problems import Path
 
 
 def origin_overrides(edits: ClassifiedEdits) -> tuple[OriginOverride, ...]:

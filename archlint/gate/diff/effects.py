@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from archlint.common.records import NamedTuple, dataclass
 from archlint.gate.diff.fields import SETTINGS, ChangedField
 from archlint.gate.diff.owners import owner_of
 from archlint.gate.snapshots.values import FieldValue, as_text, element_at
 from archlint.knowledge.parsing import rows_of
 from archlint.manifest.text.tree import ABSENT
 from archlint.manifest.units import parse_quantity
-from archlint.common.records import NamedTuple, dataclass
 from archlint.system.elements import Component
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.listed_edits import EffectKind
+lazy from archlint.analysis.precautions.state import current_value, table_field
+lazy from archlint.engine.findings.listed_edits import EffectKind
+lazy from archlint.production.safeguards import UNSET, cut_of, given_safeguard, level_of_text, weakened_safeguard
 
 _LOOK_UPS = ("change", "strained", "unasked", "fact", "observed")
 """The kinds of row that answer other questions about an edit, and aren't reported."""
@@ -76,8 +76,6 @@ def safeguards_in(change: ChangedField) -> set[str]:
     if change.head is None:
         return set()
     if keys[:1] == (SETTINGS,):
-        from archlint.production.safeguards import given_safeguard, level_of_text
-
         safeguard = given_safeguard(keys[1:], level_of_text(as_text(change.head.data)))
         return {safeguard} if safeguard else set()
     safeguards = _safeguard_rows(change.head, kind, keys)
@@ -190,8 +188,6 @@ def _worst_value(row: _EffectRow, field: FieldValue) -> Any:
 
 def _effect_of_setting(change: ChangedField, keys: tuple[str, ...]) -> EditEffect | None:
     """Return a setting's effect according to the tables for deployment files. A deleted setting's value is unknown."""
-    from archlint.production.safeguards import cut_of, level_of_text, weakened_safeguard
-
     base = level_of_text(as_text(change.base.data) if change.base else _default_of_setting(change))
     head = level_of_text(as_text(change.head.data)) if change.head else None
     if safeguard := weakened_safeguard(keys, base, head):
@@ -205,9 +201,6 @@ def _effect_of_setting(change: ChangedField, keys: tuple[str, ...]) -> EditEffec
 
 def _default_of_setting(change: ChangedField) -> str:
     """Return the default of the base's technology that a first setting overrides, or "unset" if none is known."""
-    from archlint.analysis.precautions.state import current_value, table_field
-    from archlint.production.safeguards import UNSET
-
     location = change.base_location or change.location
     owner = owner_of(location.path)
     component = element_at(location.snapshot, owner.path)

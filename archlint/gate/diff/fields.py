@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.fingerprint import Route
 from archlint.gate.matching.elements import NAMESPACES, TOPICS, ElementId
 from archlint.gate.snapshots.rewriting import NEW_ITEM, FieldLocation, Rewrite
@@ -12,14 +12,12 @@ from archlint.gate.snapshots.values import FieldValue, as_text, element_at, fiel
 from archlint.manifest.field_paths import item_name
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.gate.diff.lines import ChangedFile
-    from archlint.gate.matching.successors import Successor
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-    from archlint.manifest.text.problems import Path
+lazy from archlint.analysis.limits.configured_fields import states_equal_fields
+lazy from archlint.gate.diff.lines import ChangedFile
+lazy from archlint.gate.matching.successors import Successor
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+lazy from archlint.manifest.text.problems import Path
 
 SETTINGS = "settings"
 LINKING_KEYS = frozenset({*EDGE_KEYS, "operations", "to", "from", "on", "any_of"})
@@ -353,8 +351,6 @@ def _only_changes_notation(settings: ChangedField, key: str) -> bool:
     head = element_at(settings.head_location.snapshot, settings.head_location.path[:-1])
     if base is None or head is None:
         return False
-    from archlint.analysis.limits.configured_fields import states_equal_fields
-
     return states_equal_fields(key, base, head) or states_equal_fields(key, head, base)
 
 

@@ -11,6 +11,9 @@ from archlint.gate.diff.secrets import secret_lines
 from archlint.manifest.text.credentials import holds_credentials
 from archlint.production.parts import Fields, Origin, Part, SourceError, SourceFile
 from archlint.production.value_edits import ValueEdit, edits_below, has_value, single_edits
+lazy from archlint.gate.diff.hcl_keys import hcl_document
+lazy from archlint.importers.reading.files import ParsedFile
+lazy from archlint.importers.reading.rewritten import embedded
 
 HCL_FILES = (".tf", ".tofu", ".tfvars", ".hcl")
 _DATA_FILES = (".yaml", ".yml", ".json", ".toml")
@@ -53,13 +56,9 @@ def values_in(path: str, lines: Sequence[str]) -> list[ValueEdit] | None:
 
 def _tree_of(path: str, lines: Sequence[str]) -> Part | None:
     """Return the content of a YAML, JSON, TOML or HCL file, or None if it has another format or doesn't parse."""
-    from archlint.importers.reading.files import ParsedFile
-
     file = ParsedFile(path, "\n".join(lines) + "\n")
     try:
         if path.endswith(HCL_FILES):
-            from archlint.gate.diff.hcl_keys import hcl_document
-
             return hcl_document(file)
         return Part(file, _by_object(file.documents), (0, 0), (0, 0)) if path.endswith(_DATA_FILES) else None
     except SourceError:
@@ -103,8 +102,6 @@ def _deployed_value(part: Part, key: str) -> object:
         return _YAML_1_1_BOOLEANS[written.lower()]
     if "\n" not in part.value or not _WITH_DOCUMENT.search(key) or TEMPLATE_CODE.search(part.value):
         return part.value
-    from archlint.importers.reading.rewritten import embedded
-
     try:
         return _by_object(embedded(part))  # such as the `values` of an Argo CD application
     except SourceError:  # then it is a plain text

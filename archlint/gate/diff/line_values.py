@@ -5,10 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
+from archlint.common.records import NamedTuple
 from archlint.gate.diff.lines import TEMPLATE_CODE, ChangedFile, without_comment
 from archlint.production.parts import Fields, Part
 from archlint.production.value_edits import NAME_KEYS, VALUE_KEYS, ValueEdit
-from archlint.common.records import NamedTuple
+lazy from archlint.importers.reading.files import ParsedFile
 
 HEADING = ""
 """The key under which `assignments_on` returns the name of the mapping or block that a line opens."""
@@ -67,8 +68,6 @@ def edits_on_lines(file: ChangedFile, base_lines: Iterable[int], head_lines: Ite
 
 def _values_on(name: str, lines: Sequence[str], numbers: Iterable[int]) -> Iterator[tuple[tuple[str, ...], Part]]:
     """Yield the path and value of each assignment and block on these lines. Any other code has an empty path."""
-    from archlint.importers.reading.files import ParsedFile
-
     file = ParsedFile(name, "\n".join(lines))
     starts = [0, *(match.end() for match in re.finditer("\n", file.text))]
     # The name of a variable belongs to the path of the value below it.

@@ -7,20 +7,17 @@ from collections.abc import Container, Iterator, Sequence
 from difflib import SequenceMatcher
 from functools import cached_property
 from itertools import takewhile
-from typing import TYPE_CHECKING
 
-from archlint.gate.diff.secrets import secret_lines
+from archlint.common.phrases import common_prefix_length
 from archlint.files.boundary import reject_link_out
 from archlint.files.errors import UsageError
+from archlint.gate.diff.secrets import secret_lines
 from archlint.knowledge.words import word_set
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.manifest.text.decoding import decode_text
-from archlint.common.phrases import common_prefix_length
 from archlint.production.parts import ReadOnce
-
-if TYPE_CHECKING:
-    from archlint.files.revision import Difference
-    from archlint.files.tree import Tree
+lazy from archlint.files.revision import Difference
+lazy from archlint.files.tree import Tree
 
 TEMPLATE_CODE = re.compile(r"\{\{|\{%|<%|#@")
 """Go, Jinja, ERB and ytt run such code also in a comment."""

@@ -6,9 +6,10 @@ import os
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import pairwise
 from pathlib import Path
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.listed_edits import EditKind, ListedEdit
+from archlint.files.discovery import repository_root
 from archlint.gate.diff.classified_edits import ClassifiedEdit, ClassifiedEdits
 from archlint.gate.diff.effects import effect_of, safeguards_in
 from archlint.gate.diff.fields import LINKING_KEYS, SETTINGS, ChangedField, line_of_deletion
@@ -17,17 +18,13 @@ from archlint.gate.diff.owners import FieldOwner, ends_of, label_of, names_of, o
 from archlint.gate.matching.elements import TOPICS, ElementId
 from archlint.gate.snapshots.rewriting import FieldLocation
 from archlint.gate.snapshots.values import FieldValue, as_text, field_at
-from archlint.files.discovery import repository_root
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.layers import FROM
 from archlint.manifest.manifest import is_detached, reads_files
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.text.credentials import HIDDEN, names_a_secret, without_credentials
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.files.revision import Difference
+lazy from archlint.files.revision import Difference
+lazy from archlint.gate.matching.systems import SystemPair
 
 _MAX_VALUE_LENGTH = 160
 _LINK_AND_TOPIC_KEYS = LINKING_KEYS | {TOPICS}

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.rates.send_counts import amounts_of, pace_of
 from archlint.analysis.requests.units import restriction_of
 from archlint.gate.diff.owners import owner_of
 from archlint.system.elements import Call, Caller, Send
-
-if TYPE_CHECKING:
-    from archlint.gate.diff.fields import ChangedField
-    from archlint.gate.snapshots.rewriting import FieldLocation
+lazy from archlint.gate.diff.fields import ChangedField
+lazy from archlint.gate.snapshots.rewriting import FieldLocation
 
 
 def is_moved_share(change: ChangedField) -> bool:

@@ -4,16 +4,13 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from archlint.gate.diff.effects import is_observed
 from archlint.manifest.origins import place_of_origin
 from archlint.manifest.pasted.origin_lines import origin_line
 from archlint.production.blind_spots import OriginsLine
-
-if TYPE_CHECKING:
-    from archlint.gate.diff.classified_edits import ClassifiedEdit
-    from archlint.gate.diff.fields import ChangedField
+lazy from archlint.gate.diff.classified_edits import ClassifiedEdit
+lazy from archlint.gate.diff.fields import ChangedField
 
 
 def measurable_values(*edits: ClassifiedEdit) -> list[ChangedField]:

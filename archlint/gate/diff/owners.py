@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
+from archlint.common.records import NamedTuple
 from archlint.gate.matching.elements import NAMED_SECTIONS, TOPICS
 from archlint.manifest.field_paths import targets_of_link
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.text.tree import value_at
-from archlint.common.records import NamedTuple
 from archlint.system.build import COMPONENT_SECTIONS
-
-if TYPE_CHECKING:
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-    from archlint.manifest.text.problems import Path
+lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+lazy from archlint.manifest.text.problems import Path
 
 _NOUNS = {
     "caches": "cache",

@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterator
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.gate.matching.links import LinkDiff
 from archlint.gate.matching.successors import Successor
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.pairing import ElementPairing
-    from archlint.gate.snapshots.values import FieldValue
+lazy from archlint.gate.matching.pairing import ElementPairing
+lazy from archlint.gate.snapshots.values import FieldValue
 
 
 def additions_unlike_peers(pairing: ElementPairing) -> Iterator[Successor]:

@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from archlint.production.model import Production
-    from archlint.production.parts import Part
+lazy from archlint.production.model import Production
+lazy from archlint.production.parts import Part
 
 _HOLDS_SECRETS = re.compile(r"secret|stringData|encryptedData|sensitive|ssm(?:_|::)parameter", re.IGNORECASE)
 _SECRET_KIND = re.compile(r"""\bkind["']?\s*[:=]\s*["']?\w*Secret\b""")

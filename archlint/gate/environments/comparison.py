@@ -5,21 +5,23 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from functools import partial
 
+from archlint.common.records import replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.gate.context import GateContext
-from archlint.gate.environments.pairing import is_touched, pair_environments
-from archlint.gate.file_coverage.changed_files import ChangedFileVerdicts
-from archlint.gate.file_coverage.notes import vanished_manifests
-from archlint.gate.result import AdditionalResult, ComparedEnvironments, EnvironmentResult
-from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.files.activity import Activity
 from archlint.files.discovery import Source
 from archlint.files.inventory import ProductionPair
 from archlint.files.live_manifests import is_live
 from archlint.files.log import debug
 from archlint.files.revision import Revision
+from archlint.gate.context import GateContext
+from archlint.gate.environments.pairing import is_touched, pair_environments
+from archlint.gate.file_coverage.changed_files import ChangedFileVerdicts
+from archlint.gate.file_coverage.notes import vanished_manifests
+from archlint.gate.result import AdditionalResult, ComparedEnvironments, EnvironmentResult
+from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.production.identity import Address
-from archlint.common.records import replace
+lazy from archlint.gate.environments.equal import EqualEnvironments
+lazy from archlint.gate.environments.unaffected import UnaffectedEnvironments
 
 Compare = Callable[[GateContext[Revision]], EnvironmentResult]
 
@@ -37,9 +39,6 @@ def compare_environments(
     touched = [pair for pair in pairs if not pair.is_first and is_touched(pair, context.revision, verdicts)]
     compare_one = partial(_compare_one, compare, context)
     if touched and context.request.spares_productions:
-        from archlint.gate.environments.equal import EqualEnvironments
-        from archlint.gate.environments.unaffected import UnaffectedEnvironments
-
         # Skip those that are unaffected, or equal to one that is already compared.
         equal = EqualEnvironments(compare_one, context, baselined)
         unaffected = UnaffectedEnvironments(primary, context.revision, verdicts)

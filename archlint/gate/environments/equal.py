@@ -11,6 +11,11 @@ import os
 from collections.abc import Callable, Collection, Iterator
 from functools import cached_property
 
+from archlint.common.records import replace
+from archlint.files.errors import UsageError
+from archlint.files.inventory import Contents, ProductionPair
+from archlint.files.log import debug
+from archlint.files.revision import Revision
 from archlint.gate.context import GateContext
 from archlint.gate.diff.comments import is_edited
 from archlint.gate.environments.merging import contribution_of
@@ -18,16 +23,11 @@ from archlint.gate.file_coverage.deleted_values import deletes_values
 from archlint.gate.file_coverage.partly_checked import unchecked_in
 from archlint.gate.result import EnvironmentResult
 from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-from archlint.files.errors import UsageError
-from archlint.files.inventory import Contents, ProductionPair
-from archlint.files.log import debug
-from archlint.files.revision import Revision
 from archlint.importers.importing import Imported
 from archlint.importers.selection.environments import is_same_production
 from archlint.importers.spelling import may_act_on_name, name_pattern, without_name
 from archlint.importers.survey import Survey, reads_only_objects
 from archlint.knowledge.words import word_list
-from archlint.common.records import replace
 from archlint.version import BUILT_IN
 
 

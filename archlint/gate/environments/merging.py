@@ -5,9 +5,17 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from typing import Any
 
+from archlint.common.name_words import words_of_name
+from archlint.common.notes import Note
+from archlint.common.phrases import listed_names
+from archlint.common.records import replace
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.listed_edits import ListedEdit
 from archlint.engine.findings.results import Report, ReportedFinding, Suppressed, UncheckedFinding
+from archlint.engine.live.other_production import states_load
+from archlint.engine.suppression.marking import with_findings
+from archlint.files.discovery import Source
+from archlint.files.inventory import ProductionPair
 from archlint.gate.deciding.new_findings import SUPPRESSOR_NAME
 from archlint.gate.matching.findings import FindingMatches
 from archlint.gate.result import (
@@ -17,17 +25,9 @@ from archlint.gate.result import (
     EnvironmentResult,
     GateResult,
 )
-from archlint.engine.live.other_production import states_load
-from archlint.engine.suppression.marking import with_findings
-from archlint.files.discovery import Source
-from archlint.files.inventory import ProductionPair
 from archlint.importers.selection.environments import is_place, production_of
 from archlint.manifest.text.reader import read
-from archlint.common.name_words import words_of_name
-from archlint.common.notes import Note
-from archlint.common.phrases import listed_names
 from archlint.plugin import ERROR, INFO, Trait
-from archlint.common.records import replace
 
 
 def merge(environments: ComparedEnvironments, sources: Sequence[Source]) -> GateResult:

@@ -7,11 +7,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from posixpath import basename
 
 from archlint.engine.findings.results import FileVerdict
+from archlint.files.inventory import Contents, ProductionPair, Productions, Variant
+from archlint.files.revision import Revision
 from archlint.gate.diff.lines import ChangedFile
 from archlint.gate.file_coverage.unused_files import with_folders
 from archlint.gate.result import EnvironmentResult
-from archlint.files.inventory import Contents, ProductionPair, Productions, Variant
-from archlint.files.revision import Revision
 from archlint.importers.selection.environments import PRODUCTION, production_of, read_path
 from archlint.importers.selection.productions import choose_production
 from archlint.importers.selection.purposes import purpose_of

@@ -11,14 +11,14 @@ from collections.abc import Container, Mapping
 from functools import cache, cached_property
 
 from archlint.engine.findings.results import FileVerdict
+from archlint.files.discovery import shown_path
+from archlint.files.inventory import Contents, ProductionPair, Role
+from archlint.files.revision import Revision
 from archlint.gate.diff.comments import changes_only_comments, is_edited, may_suppress_findings
 from archlint.gate.environments.pairing import charts_around
 from archlint.gate.file_coverage.unused_files import with_folders
 from archlint.gate.result import EnvironmentResult
 from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-from archlint.files.discovery import shown_path
-from archlint.files.inventory import Contents, ProductionPair, Role
-from archlint.files.revision import Revision
 from archlint.importers.selection.environments import read_path
 from archlint.importers.selection.rules import UNNAMED
 from archlint.importers.survey import Survey, Surveyed, reads_charts_as_releases

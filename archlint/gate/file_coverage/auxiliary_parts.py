@@ -6,10 +6,10 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence, Set
 
+from archlint.files.inventory import UnreadInput
 from archlint.gate.diff.lines import ChangedFile, without_comment
 from archlint.gate.result import EnvironmentResult
 from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-from archlint.files.inventory import UnreadInput
 
 _SWITCHED_OFF = re.compile(r"""(?i)[:=]\s*["']?(?:false|0|null|\[\]|\{\})["']?\s*(?:[,}]|$)""")
 

@@ -7,28 +7,25 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from glob import escape as escape_wildcards
 from pathlib import PurePath
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import first_few
+from archlint.common.records import replace
 from archlint.engine.findings.results import FileVerdict
-from archlint.gate.diff.lines import without_comment
-from archlint.gate.file_coverage.exclude_advice import roles_advice
-from archlint.gate.file_coverage.unused_files import with_folders
 from archlint.engine.request import Imports
 from archlint.files.discovery import is_manifest, shown_path
 from archlint.files.gitignore import Rules, parse
+from archlint.gate.diff.lines import without_comment
+from archlint.gate.file_coverage.exclude_advice import roles_advice
+from archlint.gate.file_coverage.unused_files import with_folders
 from archlint.importers.selection.pipelines import is_script_name
 from archlint.importers.selection.rules import UNNAMED, USED, WANTED
 from archlint.knowledge.words import word_list
-from archlint.common.phrases import first_few
 from archlint.plugin import WARNING
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.gate.context import GateContext
-    from archlint.gate.result import EnvironmentResult
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-    from archlint.files.inventory import Contents
-    from archlint.files.revision import Revision
+lazy from archlint.files.inventory import Contents
+lazy from archlint.files.revision import Revision
+lazy from archlint.gate.context import GateContext
+lazy from archlint.gate.result import EnvironmentResult
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 _ADVICE = "merge the new files first, or have the pipeline name them in this change"
 

@@ -3,23 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.changed_code import changes_cited_code
 from archlint.engine.findings.other_systems import UnreadSystem
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.teams.copies import why_invalid
 from archlint.engine.teams.links import DescribedSystem
 from archlint.files.shell import shell_words
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.gate.context import GateContext
-    from archlint.gate.result import EnvironmentResult
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-    from archlint.engine.request import Request
-    from archlint.files.discovery import Source
-    from archlint.files.revision import Revision
+lazy from archlint.engine.request import Request
+lazy from archlint.files.discovery import Source
+lazy from archlint.files.revision import Revision
+lazy from archlint.gate.context import GateContext
+lazy from archlint.gate.result import EnvironmentResult
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 
 def broken_manifests(compared: EnvironmentResult, context: GateContext[Revision]) -> list[DescribedSystem]:

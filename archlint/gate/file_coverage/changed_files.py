@@ -9,9 +9,14 @@ import os
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.results import FileVerdict
+from archlint.engine.live.choice import configured_choice
+from archlint.engine.request import Request
+from archlint.files.discovery import is_discovered, shown_path
+from archlint.files.inventory import Contents, Entry, UnreadInput, is_excluded_part, merge_searches, part_id
+from archlint.files.revision import Revision
 from archlint.gate.context import GateContext
 from archlint.gate.diff.comments import changes_only_comments
 from archlint.gate.file_coverage.auxiliary_parts import inputs_of_named_sources, lost_parts, reduced_parts
@@ -26,11 +31,6 @@ from archlint.gate.file_coverage.unused_files import (
 )
 from archlint.gate.result import EnvironmentResult
 from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-from archlint.engine.live.choice import configured_choice
-from archlint.engine.request import Request
-from archlint.files.discovery import is_discovered, shown_path
-from archlint.files.inventory import Contents, Entry, UnreadInput, is_excluded_part, merge_searches, part_id
-from archlint.files.revision import Revision
 from archlint.importers.selection.environments import production_of
 from archlint.importers.selection.forms import unread_forms
 from archlint.importers.selection.gaps import REVIEW_ADVICE
@@ -40,13 +40,13 @@ from archlint.importers.selection.rules import GUESSES, MEMBER_RULES
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.inputs import PIN, Inputs
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.gate.file_coverage.evaluated_inputs import EvaluatedInputs, InputsPair
-    from archlint.gate.file_coverage.guessed_roles import SkippedFiles
-    from archlint.gate.file_coverage.harmless_edits import HarmlessEdits
-    from archlint.gate.file_coverage.unread_parts import UnreadParts
+lazy from archlint.gate.file_coverage.evaluated_inputs import EvaluatedInputs, InputsPair
+lazy from archlint.gate.file_coverage.guessed_roles import SkippedFiles
+lazy from archlint.gate.file_coverage.harmless_edits import HarmlessEdits
+lazy from archlint.gate.file_coverage.new_sources import SourceVerdicts, changed_sources
+lazy from archlint.gate.file_coverage.set_edits import unapplied_options
+lazy from archlint.gate.file_coverage.sibling_environments import verdict_among_siblings
+lazy from archlint.gate.file_coverage.unread_parts import UnreadParts
 
 _ENCRYPTED = re.compile(r"\$ANSIBLE_VAULT;|\bENC\[")
 
@@ -90,8 +90,6 @@ class ChangedFileVerdicts:
         verdict = self._verdict_on_content(path)
         if (verdict and verdict.status == "not-judged") or not self._may_set_values(path):
             return verdict
-        from archlint.gate.file_coverage.set_edits import unapplied_options
-
         return unapplied_options(path, self._context, self._inputs, self._harmless) or verdict
 
     def _may_set_values(self, path: str) -> bool:
@@ -138,8 +136,6 @@ class ChangedFileVerdicts:
 
     @cached_property
     def _skipped(self) -> SkippedFiles:
-        from archlint.gate.file_coverage.guessed_roles import SkippedFiles
-
         return SkippedFiles(self._context, self._default_inventory, self._unused, self._harmless)
 
     @cached_property
@@ -170,8 +166,6 @@ class ChangedFileVerdicts:
         return base_ids.intersection(part.part_id for part in self._head_inventory.unread_inputs)
 
     def _parts_of(self, path: str, touched_ids: Container[str] = ()) -> UnreadParts:
-        from archlint.gate.file_coverage.unread_parts import UnreadParts
-
         places = with_folders(path)
 
         def parts_in(inventory: Contents) -> list[UnreadInput]:
@@ -188,14 +182,10 @@ class ChangedFileVerdicts:
 
     @cached_property
     def _inputs(self) -> EvaluatedInputs:
-        from archlint.gate.file_coverage.evaluated_inputs import EvaluatedInputs
-
         return EvaluatedInputs(self._comparisons)
 
     @cached_property
     def _harmless(self) -> HarmlessEdits:
-        from archlint.gate.file_coverage.harmless_edits import HarmlessEdits
-
         drafts = (draft for snapshot in self._snapshots for draft in snapshot.drafts.values())
         return HarmlessEdits(self._context, self._inputs, {name for draft in drafts for name in draft.addresses})
 
@@ -209,8 +199,6 @@ class ChangedFileVerdicts:
             verdict = self._unless_guessed(path, verdict)
         if not self._has_undecided_environment(path, entry, verdict):
             return verdict
-        from archlint.gate.file_coverage.sibling_environments import verdict_among_siblings
-
         return verdict_among_siblings(path, verdict, self._context)
 
     def _has_undecided_environment(self, path: str, entry: Entry | None, verdict: FileVerdict) -> bool:
@@ -382,8 +370,6 @@ class ChangedFileVerdicts:
         pins = [(_inputs_of(result.base, PIN), _inputs_of(result.head, PIN)) for result in self._comparisons]
         if all([pin.values.value for pin in base] == [pin.values.value for pin in head] for base, head in pins):
             return {}
-        from archlint.gate.file_coverage.new_sources import SourceVerdicts, changed_sources
-
         changes = [change for base, head in pins for change in changed_sources(base, head)]
         return SourceVerdicts(self._context, self._head_inventory.unread_inputs, self._needs_review).added_to(
             verdicts, changes

@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from archlint.common.records import NamedTuple
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import FileVerdict
+lazy from archlint.engine.findings.results import FileVerdict
 
 
 class FileCoverage(NamedTuple):

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.results import THERE, Edit, FileVerdict, Report
+from archlint.files.revision import Revision
 from archlint.gate.context import GateContext
 from archlint.gate.diff.fields import ChangedField, single_values
 from archlint.gate.diff.line_values import HEADING, assignments_on, lines_above
@@ -12,7 +14,6 @@ from archlint.gate.diff.lines import ChangedFile, safe_to_show
 from archlint.gate.diff.secrets import open_values
 from archlint.gate.matching.systems import SystemPair
 from archlint.gate.result import EnvironmentResult
-from archlint.files.revision import Revision
 from archlint.knowledge.words import word_set
 from archlint.plugin import WARNING
 from archlint.production.changes import Revisions
@@ -21,7 +22,6 @@ from archlint.production.identity import Address
 from archlint.production.parts import Origin, Part
 from archlint.production.stores import store_at
 from archlint.production.value_edits import single_edits
-from archlint.common.records import dataclass
 
 _Line = tuple[str, int]
 _KEYS_WITHOUT_VALUE = (HEADING, "name", "Name")

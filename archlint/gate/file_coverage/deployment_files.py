@@ -5,7 +5,9 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable
 
+from archlint.common.notes import Note
 from archlint.engine.findings.results import FileVerdict, ReportedFinding
+from archlint.files.revision import Revision
 from archlint.gate.context import GateContext
 from archlint.gate.file_coverage.changed_files import ChangedFileVerdicts
 from archlint.gate.file_coverage.deleted_values import unread_deletions
@@ -17,8 +19,6 @@ from archlint.gate.file_coverage.missing_history import (
 )
 from archlint.gate.file_coverage.partial_clones import account_for_partial_clone
 from archlint.gate.result import ComparedEnvironments, GateResult
-from archlint.files.revision import Revision
-from archlint.common.notes import Note
 
 
 def with_deployment_files(

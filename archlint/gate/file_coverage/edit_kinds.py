@@ -6,6 +6,8 @@ import re
 from collections.abc import Callable, Container, Iterator
 from decimal import Decimal
 
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass
 from archlint.gate.diff.key_edits import steps_of, values_of
 from archlint.gate.diff.line_values import ComputedValue
 from archlint.gate.file_coverage.versions import (
@@ -18,10 +20,8 @@ from archlint.gate.file_coverage.versions import (
 from archlint.knowledge.harmless_edits import HarmlessEdit, harmless_edits, has_risky_word
 from archlint.knowledge.words import word_set
 from archlint.manifest.text.credentials import names_a_secret
-from archlint.common.name_words import words_of_name
 from archlint.production.quantities import quantity
 from archlint.production.value_edits import ValueEdit
-from archlint.common.records import dataclass
 
 UPGRADES = "upgrades"
 _IMAGE_TAGS = "image tags"

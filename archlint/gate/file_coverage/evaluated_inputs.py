@@ -6,18 +6,15 @@ import os
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
+from archlint.common.records import NamedTuple
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.inputs import HELM, Inputs
 from archlint.production.parts import Part, nested_mappings
 from archlint.production.value_edits import ValueEdit, single_edits
 from archlint.production.values import Link
-from archlint.common.records import NamedTuple
-
-if TYPE_CHECKING:
-    from archlint.gate.result import EnvironmentResult
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
+lazy from archlint.gate.result import EnvironmentResult
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 
 class InputsPair(NamedTuple):

@@ -8,7 +8,6 @@ import re
 from collections.abc import Iterable, Sequence
 from glob import escape as escape_wildcards
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.search import NO_CONFIGURATION, Configuration, ConfiguredValue
 from archlint.engine.findings.scope import includes_folder
@@ -17,9 +16,7 @@ from archlint.files.gitignore import TrackedExclusion
 from archlint.files.inventory import is_excluded_part
 from archlint.files.paths import relative_path
 from archlint.files.shell import shell_words
-
-if TYPE_CHECKING:
-    from archlint.engine.request import Request
+lazy from archlint.engine.request import Request
 
 _ALTERED_BY_REPORTS = re.compile(r"`|(?<= ) |[^\S ]|(?<=#)#|[\x7f-\x9f]")
 """Characters that a report would collapse, escape or take for the end of a code span."""

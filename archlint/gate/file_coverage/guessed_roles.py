@@ -9,39 +9,35 @@ import json
 import os
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass
 from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import FileVerdict
+from archlint.engine.running.subjects import CHANGE_SUBJECTS
+from archlint.engine.suppression.admission import subject_name
+from archlint.files.discovery import shown_path
+from archlint.files.inventory import Contents, Entry
+from archlint.files.shell import shell_words
 from archlint.gate.diff.key_edits import lines_of
 from archlint.gate.file_coverage.exclude_advice import roles_advice
 from archlint.gate.file_coverage.harmless_edits import HarmlessEdits, UnreadEdits
 from archlint.gate.file_coverage.unread_files import is_of_production, settings_in
-from archlint.gate.file_coverage.unused_files import holds_secrets, with_folders
-from archlint.engine.running.subjects import CHANGE_SUBJECTS
-from archlint.engine.suppression.admission import subject_name
-from archlint.files.discovery import shown_path
-from archlint.files.inventory import Entry
-from archlint.files.shell import shell_words
+from archlint.gate.file_coverage.unused_files import UnusedFiles, holds_secrets, with_folders
 from archlint.importers.selection.environments import words_of
 from archlint.importers.selection.productions import is_stage
 from archlint.importers.selection.purposes import may_be_component, purpose_of
 from archlint.importers.selection.rules import BY_NAME, COPY_RULES, GUESSES, PROJECT_RULES, UNCALLED_MODULE
 from archlint.importers.selection.signs import declared_production, environments_in, sign_of_production
 from archlint.knowledge.words import word_list, word_set
-from archlint.common.name_words import words_of_name
 from archlint.plugin import WARNING
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.gate.context import GateContext
-    from archlint.gate.diff.lines import ChangedFile
-    from archlint.gate.file_coverage.unused_files import UnusedFiles
-    from archlint.gate.result import EnvironmentResult
-    from archlint.engine.request import Request
-    from archlint.files.inventory import Contents
-    from archlint.files.revision import Revision
-    from archlint.production.value_edits import ValueEdit
+lazy from archlint.engine.request import Request
+lazy from archlint.files.revision import Revision
+lazy from archlint.gate.context import GateContext
+lazy from archlint.gate.diff.lines import ChangedFile
+lazy from archlint.gate.file_coverage.pipeline_uses import production_pipeline_of
+lazy from archlint.gate.result import EnvironmentResult
+lazy from archlint.production.value_edits import ValueEdit
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,8 +104,6 @@ class SkippedFiles:
                 return sign
         if purpose_of(name) is None:
             return None
-        from archlint.gate.file_coverage.pipeline_uses import production_pipeline_of
-
         pipeline = production_pipeline_of(name, self.context)
         return pipeline and f"{pipeline} deploys it to production"
 

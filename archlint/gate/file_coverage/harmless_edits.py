@@ -7,7 +7,10 @@ import re
 from collections.abc import Container, Iterator, Sequence
 from functools import cache, cached_property
 
+from archlint.common.phrases import listed
+from archlint.common.records import NamedTuple, replace
 from archlint.engine.findings.results import FileVerdict
+from archlint.files.revision import Revision
 from archlint.gate.context import GateContext
 from archlint.gate.diff.key_edits import HCL_FILES, single_edits_in, steps_of, values_in
 from archlint.gate.diff.line_values import ComputedValue, lines_above
@@ -23,12 +26,10 @@ from archlint.gate.file_coverage.evaluated_inputs import EvaluatedInputs
 from archlint.gate.file_coverage.unread_parts import WHOLE_FILE, UnreadParts
 from archlint.gate.file_coverage.unused_files import MODULE_FILES, VALUES_FILES
 from archlint.gate.file_coverage.versions import ChartVersions, Upgrade, routine_upgrade
-from archlint.files.revision import Revision
 from archlint.importers.selection.gaps import REVIEW_ADVICE
 from archlint.knowledge.words import word_list
-from archlint.common.phrases import listed
 from archlint.production.value_edits import ValueEdit
-from archlint.common.records import NamedTuple, replace
+lazy from archlint.gate.file_coverage.edited_keys import edited_keys
 
 _DECLARATIONS = "declarations"
 _VALUES_PATHS = "the paths of values files"
@@ -56,8 +57,6 @@ class UnreadEdits(NamedTuple):
         """Return a pass with a note if nothing is left to review, and otherwise `unchecked` with the edited keys."""
         if self.are_harmless:
             return self.as_pass(unchecked.file)
-        from archlint.gate.file_coverage.edited_keys import edited_keys
-
         keys = edited_keys(self.open_edits)
         is_repeated = bool(keys) and unchecked.advice == REVIEW_ADVICE
         return replace(unchecked, edited_keys=keys, advice="" if is_repeated else unchecked.advice)

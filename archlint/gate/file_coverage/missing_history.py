@@ -6,18 +6,18 @@ import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
+from archlint.common.records import replace
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
-from archlint.gate.file_coverage.unchecked_files import moved_submodule_verdict
-from archlint.gate.file_coverage.unused_files import holds_secrets
-from archlint.gate.result import ChangeSummary
-from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.files.discovery import shown_path
 from archlint.files.gitignore import Rules
 from archlint.files.inventory import is_excluded_part, part_id
 from archlint.files.revision import Revision
+from archlint.gate.file_coverage.unchecked_files import moved_submodule_verdict
+from archlint.gate.file_coverage.unused_files import holds_secrets
+from archlint.gate.result import ChangeSummary
+from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.importers.selection.purposes import purpose_of
 from archlint.knowledge.words import word_list
-from archlint.common.records import replace
 
 _AUDIT_ADVICE = "check it with `archlint check` without `--new-since`"
 _FILTER_ADVICE = f"move what isn't secret to a file without a filter, or {_AUDIT_ADVICE}"

@@ -10,18 +10,18 @@ import os
 import re
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 
+from archlint.common.records import NamedTuple
 from archlint.engine.findings.results import FileVerdict
-from archlint.gate.context import GateContext
-from archlint.gate.file_coverage.harmless_edits import UnreadEdits
-from archlint.gate.file_coverage.versions import ChartVersions, Upgrade, routine_upgrade
 from archlint.files.discovery import shown_path
 from archlint.files.inventory import UnreadInput, is_excluded_part, part_id
 from archlint.files.revision import Revision
+from archlint.gate.context import GateContext
+from archlint.gate.file_coverage.harmless_edits import UnreadEdits
+from archlint.gate.file_coverage.versions import ChartVersions, Upgrade, routine_upgrade
 from archlint.importers.reading.expanded import placed
 from archlint.production.inputs import HELM, LOCAL, Inputs
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.value_edits import ValueEdit, single_edits
-from archlint.common.records import NamedTuple
 
 _NOT_THE_REPOSITORY = re.compile(r"^(?:\w+::)?(?:[\w+]+://)?(?:[^/]*@)?|\.git(?=/|$)")
 _KIND_OF_REF = re.compile(r"^refs/(?:tags|heads)/")

@@ -4,27 +4,24 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.requests.slo_scope import uses_default_slo
+from archlint.common.notes import SETUP, Note
+from archlint.common.phrases import first_few
+from archlint.common.records import replace
 from archlint.engine.configuration.search import Configuration
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.request import Request
+from archlint.files.base_manifests import read_base_manifests
 from archlint.files.discovery import Source, shown_path
-from archlint.files.base_manifests import base_manifests
 from archlint.files.revision import Revision
 from archlint.manifest.loading import load
-from archlint.common.notes import SETUP, Note
-from archlint.common.phrases import first_few
 from archlint.plugin import WARNING
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.gate.context import GateContext
-    from archlint.gate.result import EnvironmentResult
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.files.files import Files
+lazy from archlint.files.files import Files
+lazy from archlint.gate.context import GateContext
+lazy from archlint.gate.result import EnvironmentResult
+lazy from archlint.gate.revision_pair import RevisionPair
 
 _MAX_NAMED_FILES = 3
 
@@ -97,7 +94,7 @@ def vanished_manifests(context: GateContext[Revision], report: Report) -> Iterat
     request = context.request
     names = {source.name for source in context.sources} | request.others.replaced
     described = report.scope.named or report.scope.systems
-    for manifest in base_manifests(context.revision, request.places, request.exclude, (), below_places=True):
+    for manifest in read_base_manifests(context.revision, request.places, request.exclude, (), below_places=True):
         if (
             manifest.name not in names
             and system_name_in(load(manifest.content, manifest.name).document.data) not in described

@@ -7,12 +7,13 @@ import re
 from collections.abc import Iterable, Iterator
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.gate.diff.lines import ChangedFile, without_comment
 from archlint.files.discovery import shown_path
 from archlint.files.inventory import Contents
 from archlint.files.revision import Revision
+from archlint.gate.diff.lines import ChangedFile, without_comment
 from archlint.importers.selection.environments import PRODUCTION, EnvironmentLabel, read_path
 from archlint.importers.selection.pipelines import is_script_name
+lazy from archlint.gate.file_coverage.pipeline_edits import foreign_arguments
 
 _PATH = re.compile(r"[\w.-]{0,200}[./][\w./-]{1,400}")
 _ADVICE = "if production should use it, rename it so that its path doesn't name another environment"
@@ -34,8 +35,6 @@ class OtherEnvironments:
         name_from_root = self._revision.from_root(path)
         references = self._references_in(file)
         if is_script_name(name_from_root):
-            from archlint.gate.file_coverage.pipeline_edits import foreign_arguments
-
             references = foreign_arguments(name_from_root, file) if self._has_deployment else iter(())
         for line, name, environment in references:
             reason = f"line {line} now points production at {name}, which is for {environment}"

@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
-from archlint.manifest.text.tree import value_at
 from archlint.common.notes import Note
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.engine.live.joining import JoinedManifest
-    from archlint.manifest.text.problems import Path
+from archlint.manifest.text.tree import value_at
+lazy from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.manifest.text.problems import Path
 
 
 def overridden_lease_notes(pairs: Iterable[SystemPair]) -> Iterator[Note]:

@@ -5,18 +5,18 @@ from __future__ import annotations
 import os
 from collections.abc import Collection
 
+from archlint.common.notes import Note
+from archlint.common.records import replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import FileVerdict, Report
-from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.files.discovery import is_manifest, shown_path
 from archlint.files.live_manifests import is_live
 from archlint.files.revision import Revision
+from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.importers.selection.purposes import purpose_of
 from archlint.knowledge.words import word_list
-from archlint.common.notes import Note
 from archlint.plugin import ERROR
-from archlint.common.records import replace
 
 _REASON = "this partial clone is missing some deployment files"
 _ADVICE = "add their folders with `git sparse-checkout add`"

@@ -5,16 +5,17 @@ from __future__ import annotations
 import os
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
+from archlint.common.records import replace
 from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, UncheckedFinding
-from archlint.gate.result import EnvironmentResult
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.engine.suppression.admission import subject_name
 from archlint.files.gitignore import Rules
 from archlint.files.inventory import is_excluded_part, part_id
+from archlint.gate.result import EnvironmentResult
 from archlint.plugin import INFO, Trait
 from archlint.production.findings import key_and_file
-from archlint.common.records import replace
+lazy from archlint.gate.file_coverage.guessed_roles import verdicts_on_doubted_findings
 
 
 def partly_checked_files(
@@ -62,8 +63,6 @@ def unchecked_in(comparison: EnvironmentResult) -> Iterator[FileVerdict]:
     yield from _unknown_values(comparison.head_report)
     yield from _unevaluated_cuts(comparison.report)
     if any(finding.doubt for finding in comparison.report.unsuppressed):
-        from archlint.gate.file_coverage.guessed_roles import verdicts_on_doubted_findings
-
         yield from verdicts_on_doubted_findings(comparison)
 
 

@@ -7,16 +7,13 @@ import posixpath
 import re
 from collections.abc import Container, Sequence
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING
 
 from archlint.gate.diff.lines import without_comment
 from archlint.importers.selection.environments import PRODUCTION
 from archlint.importers.selection.pipelines import is_script_name
 from archlint.importers.selection.script_environments import environments_of, names_around, names_in, names_of_file
-
-if TYPE_CHECKING:
-    from archlint.gate.context import GateContext
-    from archlint.files.revision import Revision
+lazy from archlint.files.revision import Revision
+lazy from archlint.gate.context import GateContext
 
 _TAKES_PATH = re.compile(r"\b(?:kubectl|kustomize|helm|helmfile|terraform|tofu|terragrunt|compose|working-directory)\b")
 

@@ -8,12 +8,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import zip_longest
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.gate.context import GateContext
-from archlint.gate.file_coverage.evaluated_inputs import EvaluatedInputs
-from archlint.gate.file_coverage.harmless_edits import HarmlessEdits
 from archlint.files.discovery import shown_path
 from archlint.files.inventory import is_excluded_part, part_id
 from archlint.files.revision import Revision
+from archlint.gate.context import GateContext
+from archlint.gate.file_coverage.evaluated_inputs import EvaluatedInputs
+from archlint.gate.file_coverage.harmless_edits import HarmlessEdits
 from archlint.importers.reading.files import ParsedFile
 from archlint.importers.selection.environments import WantedEnvironment
 from archlint.importers.selection.given_values import is_secret_or_release

@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.needed_ignores import merge_ignores
 from archlint.gate.file_coverage.exclude_advice import how_to_exclude_parts
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import FileVerdict
-    from archlint.engine.request import Request
+lazy from archlint.engine.findings.results import FileVerdict
+lazy from archlint.engine.request import Request
 
 
 def with_steps(verdicts: Sequence[FileVerdict], request: Request) -> tuple[FileVerdict, ...]:

@@ -3,22 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterator
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.findings.scope import includes_folder
-from archlint.gate.file_coverage.unread_files import unread_files
-from archlint.gate.snapshots.base_errors import repaired_without_system
-from archlint.gate.snapshots.revision_snapshot import system_of
 from archlint.engine.request import Request
 from archlint.files.discovery import shown_path
 from archlint.files.gitignore import TrackedExclusion
 from archlint.files.revision import Revision
+from archlint.gate.file_coverage.unread_files import unread_files
+from archlint.gate.snapshots.base_errors import repaired_without_system
+from archlint.gate.snapshots.revision_snapshot import system_of
 from archlint.plugin import WARNING
-
-if TYPE_CHECKING:
-    from archlint.gate.context import GateContext
-    from archlint.gate.result import EnvironmentResult
+lazy from archlint.gate.context import GateContext
+lazy from archlint.gate.file_coverage.harmless_edits import HarmlessEdits
+lazy from archlint.gate.file_coverage.unread_advice import unread_verdicts
+lazy from archlint.gate.result import EnvironmentResult
 
 _FIRST_COMMIT_ADVICE = "run `archlint check` without `--new-since`, and fix or suppress its warnings and errors"
 _REPAIR_ADVICE = "merge a repair that only edits this manifest first, then compare the rest of the change with it"
@@ -37,9 +36,6 @@ def verdicts_on_unread_files(
     searched = (*compared.base.inventory.searched, *compared.head.inventory.searched)
     files = unread_files(context.revision, context.sources, context.request, searched, _formerly_live(compared))
     if unread := {path: owners for path, owners in files if shown_path(path) not in known}:
-        from archlint.gate.file_coverage.harmless_edits import HarmlessEdits
-        from archlint.gate.file_coverage.unread_advice import unread_verdicts
-
         harmless = HarmlessEdits(context)
         # The advice on `exclude` must only list the files that don't pass.
         edits = {path: harmless.in_file(path) for path in unread}

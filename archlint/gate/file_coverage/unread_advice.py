@@ -4,18 +4,14 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.gate.file_coverage.exclude_advice import exclude_advice
-from archlint.files.discovery import is_manifest, shown_path
+from archlint.files.discovery import Source, is_manifest, shown_path
 from archlint.files.live_manifests import has_from_none, is_live
 from archlint.files.paths import relative_path
-
-if TYPE_CHECKING:
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-    from archlint.engine.request import Request
-    from archlint.files.discovery import Source
+from archlint.gate.file_coverage.exclude_advice import exclude_advice
+lazy from archlint.engine.request import Request
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 
 def unread_verdicts(

@@ -9,18 +9,22 @@ import os
 import re
 from collections.abc import Container, Iterable, Iterator, Sequence
 from functools import cache
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.scope import includes_folder
-from archlint.files.discovery import is_discovered, is_manifest
+from archlint.files.discovery import Source, is_discovered, is_manifest
 from archlint.files.gitignore import TrackedExclusion
 from archlint.files.live_manifests import has_from_none
-
-if TYPE_CHECKING:
-    from archlint.gate.diff.lines import ChangedFile
-    from archlint.engine.request import Request
-    from archlint.files.discovery import Source
-    from archlint.files.revision import Revision
+lazy from archlint.engine.live.choice import configured_choice
+lazy from archlint.engine.request import Request
+lazy from archlint.files.inventory import Contents
+lazy from archlint.files.revision import Revision
+lazy from archlint.gate.diff.comments import changes_only_comments
+lazy from archlint.gate.diff.key_edits import single_edits_in
+lazy from archlint.gate.diff.lines import ChangedFile
+lazy from archlint.gate.file_coverage.edit_kinds import upgrades_datastore
+lazy from archlint.gate.file_coverage.unused_files import UnusedFiles, holds_secrets
+lazy from archlint.importers.selection.forms import forms_by_name
+lazy from archlint.importers.selection.signs import declared_production
 
 _PROSE = (".md", ".rst", ".adoc", ".txt")
 _COMMENT_LINE = re.compile(r"\s*(?:#(?!@)|//|$)")
@@ -127,20 +131,14 @@ def _owners(folder: str, manifests: Sequence[Source]) -> list[Source]:
 
 def _is_edited_manifest(path: str, revision: Revision) -> bool:
     """Return whether a search would find the manifest, and the change edits more than its comments."""
-    from archlint.gate.diff.comments import changes_only_comments
-
     return is_discovered(revision.from_root(path)) and not changes_only_comments(path, revision)
 
 
 def _changes_production(path: str, revision: Revision, request: Request) -> bool:
     """Return whether the file seems to deploy production, and the change is more than a new image or a comment."""
-    from archlint.importers.selection.forms import forms_by_name
-
     name = revision.from_root(path)
     if not (forms := forms_by_name(name)):
         return False
-    from archlint.gate.diff.lines import ChangedFile
-
     file = ChangedFile(path, revision)
     texts = "\n".join(file.base), "\n".join(file.head)
     if not any(form.has_own_file(name, text) for form in forms for text in texts):
@@ -151,9 +149,6 @@ def _changes_production(path: str, revision: Revision, request: Request) -> bool
 
 
 def _upgrades_datastore(file: ChangedFile) -> bool:
-    from archlint.gate.diff.key_edits import single_edits_in
-    from archlint.gate.file_coverage.edit_kinds import upgrades_datastore
-
     return any(map(upgrades_datastore, single_edits_in(file)))
 
 
@@ -171,11 +166,6 @@ def settings_in(lines: Iterable[str], name: str) -> list[str]:
 
 def is_of_production(path: str, revision: Revision, request: Request, content: str = "") -> bool:
     """Return False for secrets, and if `roles` or a path that `content` doesn't contradict rule out production."""
-    from archlint.gate.file_coverage.unused_files import UnusedFiles, holds_secrets
-    from archlint.engine.live.choice import configured_choice
-    from archlint.files.inventory import Contents
-    from archlint.importers.selection.signs import declared_production
-
     roles = configured_choice(request.configurations.of_run()).roles if request.configurations else ()
     # With empty inventories, `by_name` only has a verdict if the path or `roles` rule out production.
     unused = UnusedFiles(revision, Contents(), Contents(), roles, is_chosen=False)

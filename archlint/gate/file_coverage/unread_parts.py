@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Sequence
 
+from archlint.common.records import NamedTuple
+from archlint.files.inventory import UnreadInput
 from archlint.gate.diff.key_edits import lines_of
 from archlint.gate.diff.lines import ChangedFile
 from archlint.gate.file_coverage.versions import ChartVersions
-from archlint.files.inventory import UnreadInput
 from archlint.production.parts import Part
 from archlint.production.value_edits import ValueEdit
-from archlint.common.records import NamedTuple
 
 
 class UnreadParts(NamedTuple):

@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
+from archlint.common.name_words import words_of_name
+from archlint.common.records import NamedTuple
 from archlint.gate.diff.key_edits import steps_of, values_of
 from archlint.importers.selection.gaps import key_of_location
 from archlint.knowledge.generated.known_names import NAMES
 from archlint.knowledge.generated.known_signs import KINDS
 from archlint.knowledge.words import word_set
-from archlint.common.name_words import words_of_name
 from archlint.production.value_edits import ValueEdit
-from archlint.common.records import NamedTuple
 
 _VERSION = re.compile(r"(?<![\d.])(\d{1,9}\.\d{1,9}(?:\.\d{1,9})?)(?!\.?\d)")
 _DIGEST = re.compile(r"@sha256:\w++")

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING
 
-from archlint.plugin import WARNING
 from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report
-    from archlint.engine.request import Request
+from archlint.plugin import WARNING
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.engine.request import Request
+lazy from archlint.gate.inputs.merging import merged_reports
+lazy from archlint.gate.inputs.narrowing import narrowed, without_moved_files
 
 
 def compare_both(request: Request, run: Callable[[Request], Report]) -> Report:
@@ -23,9 +22,6 @@ def compare_both(request: Request, run: Callable[[Request], Report]) -> Report:
     added = {system: site for system, site in sites.items() if not request.revision.is_file(site.manifest)}
     if not (request.touches_deployment_files or added or _may_be_accepted_in_files(of_manifests)):
         return of_manifests
-    from archlint.gate.inputs.merging import merged_reports
-    from archlint.gate.inputs.narrowing import narrowed, without_moved_files
-
     of_files = narrowed(run(request.deployment_files()), request.split)
     return merged_reports(of_files, without_moved_files(of_manifests, of_files, request.split), added)
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.requests.slo_scope import is_best_effort
 from archlint.files.input_split import folder_of
@@ -11,12 +10,9 @@ from archlint.importers.selection.record import Goals
 from archlint.manifest.loading import load
 from archlint.manifest.names import normal
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.system.elements import stated
+from archlint.system.elements import Component, System, stated
 from archlint.system.workspace import link
-
-if TYPE_CHECKING:
-    from archlint.files.discovery import Source
-    from archlint.system.elements import Component, System
+lazy from archlint.files.discovery import Source
 
 
 def goals_of(base: Sequence[Source], trusted_head: Sequence[Source]) -> tuple[Goals, ...]:

@@ -4,22 +4,19 @@ from __future__ import annotations
 
 import os
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import listed
+from archlint.common.records import replace
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.scope import includes_folder
-from archlint.gate.environments.merging import distinct
-from archlint.gate.inputs.pairing import risk_pairs
-from archlint.gate.inputs.same_risks import joined_findings
 from archlint.engine.suppression.marking import with_findings
 from archlint.files.discovery import Source, is_manifest
 from archlint.files.live_manifests import has_from_none, is_live
-from archlint.common.phrases import listed
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Since
-    from archlint.engine.findings.sites import Site
+from archlint.gate.environments.merging import distinct
+from archlint.gate.inputs.pairing import risk_pairs
+from archlint.gate.inputs.same_risks import joined_findings
+lazy from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Since
+lazy from archlint.engine.findings.sites import Site
 
 _FILES_NAMED = 3
 

@@ -7,16 +7,13 @@ manifest in one folder never changes how the other folders are read.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.suppression.marking import with_findings
 from archlint.files.discovery import shown_path
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.files.input_split import InputSplit
+lazy from archlint.engine.findings.results import Report, ReportedFinding
+lazy from archlint.files.input_split import InputSplit
 
 
 def narrowed(report: Report, split: InputSplit) -> Report:

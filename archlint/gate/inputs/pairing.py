@@ -5,18 +5,15 @@ from __future__ import annotations
 import os
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import NamedTuple
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.scope import includes_folder
 from archlint.files.discovery import is_manifest
 from archlint.knowledge.languages import is_source_code
 from archlint.manifest.names import normal
 from archlint.plugin import Trait
-from archlint.common.records import NamedTuple
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
+lazy from archlint.engine.findings.results import Report, ReportedFinding
 
 _Field = tuple[str, ...]
 

@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Container, Sequence
-from typing import TYPE_CHECKING
 
-from archlint.engine.findings.results import FindingRemark, with_remarks
-from archlint.gate.inputs.pairing import RiskPair, is_weakening, line_of, risk_pairs
+from archlint.common.records import replace
+from archlint.engine.findings.results import FindingRemark, Report, ReportedFinding, with_remarks
 from archlint.engine.reporting.causes import repeats_by_main_finding
 from archlint.engine.suppression.one_cause import AcceptedCauses
+from archlint.gate.inputs.pairing import RiskPair, is_weakening, line_of, risk_pairs
 from archlint.plugin import WARNING
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
 
 
 def joined_findings(of_files: Report, of_manifests: Report, added: Container[str]) -> list[ReportedFinding]:

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT
+from archlint.engine.live.deployed import DeployedRevision
 from archlint.gate.matching.renames import pair_by_address, pair_by_words, pair_topics
 from archlint.gate.snapshots.manifest_facts import renamed_flows
-from archlint.engine.live.deployed import DeployedRevision
 from archlint.manifest.names import drafted_flow
 from archlint.production.changes import Revisions, traffic_of
-
-if TYPE_CHECKING:
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
 
 
 class DraftPair:

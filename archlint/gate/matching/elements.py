@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING
 
-from archlint.engine.findings.fingerprint import COMPONENT, Route
-from archlint.gate.snapshots.system_snapshot import mappings_in
-from archlint.manifest.models import SECTIONS
 from archlint.common.records import NamedTuple
+from archlint.engine.findings.fingerprint import COMPONENT, Route
+from archlint.gate.snapshots.system_snapshot import SystemSnapshot, mappings_in
+from archlint.manifest.models import SECTIONS
 from archlint.system.build import COMPONENT_SECTIONS
-
-if TYPE_CHECKING:
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-    from archlint.manifest.text.problems import Path
+lazy from archlint.manifest.text.problems import Path
 
 TOPICS = "topics"
 CALLING_KEYS = frozenset({"to", "any_of", "from", "on", "entry", "through"})

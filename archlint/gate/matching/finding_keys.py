@@ -6,21 +6,18 @@ The field, the name and the message are no part of that key.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.suppression.worsened_findings import AcceptedLevel
 from archlint.manifest.field_paths import item_route
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.text.tree import value_at
 from archlint.plugin import Trait
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-    from archlint.system.traits import LimitKind
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+lazy from archlint.system.traits import LimitKind
 
 _LIMIT_STAGES: Mapping[LimitKind | None, int] = {"future": 0, "near": 1, "quota": 2, "hard": 2, "connections": 2}
 """The stages of one limit: growth will reach it (0), it is near (1), it is exceeded (2)."""

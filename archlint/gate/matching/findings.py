@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Sequence
 from functools import cache, cached_property, partial
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import replace_names, route_steps
 from archlint.engine.findings.priority import can_spread, has_known_harm
 from archlint.engine.findings.results import ReportedFinding
@@ -24,13 +24,12 @@ from archlint.gate.matching.pairing import ElementPairing
 from archlint.gate.matching.systems import SystemPair
 from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.plugin import WARNING, Trait
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.gate.matching.spreads import Spreads
-    from archlint.gate.matching.successors import Place
-    from archlint.gate.spread.newly_affected import Affected
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.gate.matching.split_sends import redistributed
+lazy from archlint.gate.matching.spreads import Spreads
+lazy from archlint.gate.matching.standbys import is_on_standby, own_predecessors
+lazy from archlint.gate.matching.successors import Place, Successors
+lazy from archlint.gate.spread.newly_affected import Affected
 
 _KeyedFindings = list[tuple[FindingKey, ReportedFinding]]
 _IDENTITIES: tuple[Callable[[FindingKey], Hashable], ...] = (
@@ -130,8 +129,6 @@ class FindingMatches:
 
     def _match_moved_work(self, keyed_base: _KeyedFindings, keyed_head: _KeyedFindings) -> None:
         """Match the findings on a moved link or replaced component with those on its successor, even many to one."""
-        from archlint.gate.matching.successors import Successors
-
         successors = Successors(self.pairing)
         # A finding's key may name the base or the head component, so keys are compared with those names masked.
         masks = dict.fromkeys(successors.names, "*")
@@ -169,8 +166,6 @@ class FindingMatches:
         # A split or merge needs a second send to one target, such as `calls[db#2]`, in either revision.
         if not any(key.rule in unmatched_rules and key.is_on_repeated_item for key, _ in (*keyed_base, *keyed_head)):
             return
-        from archlint.gate.matching.split_sends import redistributed
-
         for finding, predecessors in redistributed(self.pairing, keyed_base, keyed_head):
             self._inherit(finding, predecessors)
 
@@ -181,8 +176,6 @@ class FindingMatches:
 
         Findings on a workload that is idle don't count as fixed.
         """
-        from archlint.gate.matching.standbys import is_on_standby, own_predecessors
-
         for finding in head_findings:
             if predecessors := own_predecessors(finding, base_findings, self.pairing):
                 self._inherit(finding, predecessors)
@@ -249,8 +242,6 @@ class FindingMatches:
             return None
         if not base.analyses.systems or not head.analyses.systems:
             return None
-        from archlint.gate.matching.spreads import Spreads
-
         return Spreads(self.pairing, self._matches_of, self.unmatched_base)
 
     def _matches_of(self, finding: ReportedFinding) -> Sequence[ReportedFinding]:

@@ -4,13 +4,10 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
-from archlint.manifest.field_paths import item_name
 from archlint.common.records import NamedTuple
-
-if TYPE_CHECKING:
-    from archlint.gate.snapshots.values import FieldValue
+from archlint.manifest.field_paths import item_name
+lazy from archlint.gate.snapshots.values import FieldValue
 
 
 class PairedItem(NamedTuple):

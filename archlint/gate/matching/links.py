@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.fingerprint import COMPONENT, Route
 from archlint.gate.matching.elements import ElementId, target_of
 from archlint.gate.matching.optional import is_optional
 from archlint.manifest.field_paths import targets_of_link
 from archlint.manifest.models import EDGE_KEYS
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.pairing import ElementPairing
-    from archlint.gate.snapshots.values import FieldValue
+lazy from archlint.gate.matching.pairing import ElementPairing
+lazy from archlint.gate.snapshots.values import FieldValue
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,17 +7,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.gate.matching.elements import ElementId, target_of
 from archlint.gate.matching.items import equal_values
 from archlint.gate.matching.links import ComparedLink, LinkDiff
 from archlint.gate.matching.optional import Callers
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.pairing import ElementPairing
-    from archlint.gate.snapshots.values import FieldValue
+lazy from archlint.gate.matching.pairing import ElementPairing
+lazy from archlint.gate.snapshots.values import FieldValue
 
 _ROLES = {"datastores": "data", "caches": "data", "brokers": "messages", "networks": "traffic"}
 """A link moves only between targets of one role. Services, jobs, externals and unknown elements share the rest."""

@@ -6,12 +6,15 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from functools import cache, cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import COMPONENT, Route, replace_names
+from archlint.engine.live.links.backends import backends_of
 from archlint.gate.matching.elements import (
     NAMESPACES,
     ElementId,
+    Located,
     element_at,
     elements_of,
     references_in,
@@ -19,19 +22,15 @@ from archlint.gate.matching.elements import (
 )
 from archlint.gate.matching.items import PairedItem, pair_items
 from archlint.gate.snapshots.values import FieldValue, field_at
-from archlint.engine.live.links.backends import backends_of
 from archlint.manifest.text.tree import value_at
 from archlint.production.identity import Address
 from archlint.production.traffic import Switch, TrafficChange
-from archlint.common.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.drafts import DraftPair
-    from archlint.gate.matching.elements import Located
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-    from archlint.manifest.text.problems import Path
+lazy from archlint.gate.matching.drafts import DraftPair
+lazy from archlint.gate.matching.likeness import SimilarityMatcher
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
+lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+lazy from archlint.manifest.text.problems import Path
 
 _SYSTEM_PREFIX = re.compile(r"(?<![A-Za-z0-9_.-])[A-Za-z0-9_.-]+/")
 
@@ -75,8 +74,6 @@ class ElementPairing:
         head = self.head_systems.get(name)
         if base is None or head is None or base.draft is None or head.draft is None:
             return None
-        from archlint.gate.matching.drafts import DraftPair
-
         return DraftPair(base, head)
 
     @cached_property
@@ -175,8 +172,6 @@ class ElementPairing:
             if element.system not in drafted_systems or _is_declared(element, self.head_elements)
         ]
         if removed and added:
-            from archlint.gate.matching.likeness import SimilarityMatcher
-
             matcher = SimilarityMatcher(
                 (self.base_elements, self.head_elements), (removed, added), self._renamed, self.head_element
             )

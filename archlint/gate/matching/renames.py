@@ -4,14 +4,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Hashable, Mapping
-from typing import TYPE_CHECKING
 
-from archlint.gate.snapshots.system_snapshot import mappings_in
 from archlint.common.name_words import words_of_name
-
-if TYPE_CHECKING:
-    from archlint.production.changes import Revisions
-    from archlint.production.identity import Address
+from archlint.gate.snapshots.system_snapshot import mappings_in
+lazy from archlint.production.changes import Revisions
+lazy from archlint.production.identity import Address
 
 
 def pair_by_address(base: Mapping[str, Address], head: Mapping[str, Address], revisions: Revisions) -> dict[str, str]:

@@ -5,18 +5,15 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator
 from functools import cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.rates.send_counts import amounts_of, comparable_totals, pace_of
 from archlint.engine.findings.places import route_of
 from archlint.system.elements import Send
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.matching.finding_keys import FindingKey
-    from archlint.gate.matching.pairing import ElementPairing
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.gate.matching.finding_keys import FindingKey
+lazy from archlint.gate.matching.pairing import ElementPairing
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 _KeyedFindings = Iterable[tuple["FindingKey", "ReportedFinding"]]
 

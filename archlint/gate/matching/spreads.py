@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, cached_property
-from typing import TYPE_CHECKING
 
 from archlint.analysis.memo import remembering
 from archlint.engine.findings.fingerprint import COMPONENT
@@ -13,12 +12,10 @@ from archlint.engine.findings.priority import can_spread, is_single_point
 from archlint.gate.matching.elements import ElementId
 from archlint.gate.spread.blast_radius import BlastRadius
 from archlint.gate.spread.newly_affected import Affected, FlowName, NewlyAffected
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.matching.pairing import ElementPairing
-    from archlint.system.elements import Flow
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.gate.matching.pairing import ElementPairing
+lazy from archlint.system.elements import Flow
 
 _Findings = Sequence["ReportedFinding"]
 

@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT, route_steps
 from archlint.gate.matching.elements import ElementId
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.matching.pairing import ElementPairing
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.gate.matching.pairing import ElementPairing
 
 
 def own_predecessors(

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cached_property
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.fingerprint import Route
 from archlint.gate.matching.elements import ElementId, element_at
 from archlint.gate.matching.links import ComparedLink
 from archlint.gate.matching.moves import Moves
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.gate.matching.pairing import ElementPairing
-    from archlint.gate.snapshots.values import FieldValue
+lazy from archlint.gate.matching.pairing import ElementPairing
+lazy from archlint.gate.snapshots.values import FieldValue
 
 Place = tuple[str, Route]
 """A system, and a route in it."""

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import ALARMS, COMPONENT, Route, replace_names
 from archlint.gate.matching.elements import ElementId
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.matching.pairing import ElementPairing
-    from archlint.gate.snapshots.system_snapshot import Kind, SystemSnapshot
-    from archlint.production.changes import Revisions
-    from archlint.production.identity import Address
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.gate.matching.pairing import ElementPairing
+lazy from archlint.gate.matching.renames import pair_alarms
+lazy from archlint.gate.snapshots.system_snapshot import Kind, SystemSnapshot
+lazy from archlint.production.certainty import Guess
+lazy from archlint.production.changes import Revisions
+lazy from archlint.production.identity import Address
+lazy from archlint.production.references import broken_references
 
 
 class SystemPair:
@@ -61,8 +61,6 @@ class SystemPair:
 
     @cached_property
     def _alarm_renames(self) -> dict[str, str]:
-        from archlint.gate.matching.renames import pair_alarms
-
         return pair_alarms(self.revisions) if self.revisions else {}
 
     def moved(self, route: Route) -> Route:
@@ -75,8 +73,6 @@ class SystemPair:
 
     def callers_of_lost_hosts(self) -> list[str]:
         """Return the names of the components that call a host which the change removes."""
-        from archlint.production.references import broken_references
-
         if self.revisions is None or self.head_draft is None:
             return []
         users = {use.user for use in broken_references(self.revisions) if use.kind == "host"}
@@ -87,8 +83,6 @@ class SystemPair:
         """Map each component whose `count`, `for_each` or condition is now resolved to its placeholder in the base."""
         if self.revisions is None or self.base_draft is None or self.head_draft is None:
             return {}
-        from archlint.production.certainty import Guess
-
         base_guesses = self.revisions.before.guesses()
         stand_ins = {
             self.revisions.moved(address).block: name

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.analysis.load.provenance import was_measured
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.between_systems import senders
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.linting import load_catalogue
@@ -19,12 +19,9 @@ from archlint.manifest.loading import Loaded, load_document
 from archlint.manifest.overrides import parse_overrides
 from archlint.manifest.text.decoding import decode
 from archlint.plugin import show
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, stated
-
-if TYPE_CHECKING:
-    from archlint.engine.request import Request
-    from archlint.files.discovery import Source
+lazy from archlint.engine.request import Request
+lazy from archlint.files.discovery import Source
 
 _PARTS = {"peak": "total", "reads": "reads", "writes": "writes"}
 """The fields of `load`, each with its part of what arrives."""

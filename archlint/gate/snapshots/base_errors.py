@@ -4,18 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import cache, partial
-from typing import TYPE_CHECKING
 
-from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.linting import load_catalogue
 from archlint.common.notes import Note
 from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-    from archlint.engine.request import Request
-    from archlint.files.discovery import Source
-    from archlint.files.revision import Revision
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.linting import load_catalogue
+lazy from archlint.engine.request import Request
+lazy from archlint.files.discovery import Source
+lazy from archlint.files.revision import Revision
+lazy from archlint.gate.snapshots.corrections import corrected, is_valid_alone
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 BaseChecker = Callable[[Sequence["Source"]], "RevisionSnapshot"]
 """Checks these manifests with the other files of the base revision."""
@@ -45,8 +43,6 @@ def with_base_errors_corrected(
     repaired = repaired_manifests(base, head)
     if not repaired:
         return None
-    from archlint.gate.snapshots.corrections import corrected, is_valid_alone
-
     base_sources = {source.name: source for source in base.sources}
     head_sources = {source.name: source for source in head.sources}
     catalogue = load_catalogue(request)

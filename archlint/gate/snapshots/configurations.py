@@ -5,19 +5,22 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.configuration.file import ConfigurationFile
 from archlint.engine.configuration.search import Configuration, Configurations
 from archlint.files.discovery import READ_AT_MOST
 from archlint.files.errors import UsageError
 from archlint.files.revision import Revision
 from archlint.files.tree import DISK, Tree
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.registry.registry import Registry
-    from archlint.files.files import Files
+lazy from archlint.engine.configuration.repaired import without_added_suppressions, without_unknown_selectors
+lazy from archlint.engine.configuration.settings import verify, verify_required_plugins
+lazy from archlint.engine.live.choice import configured_choice
+lazy from archlint.engine.registration import load_registry
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.engine.suppression.baseline_file import read_baseline
+lazy from archlint.files.files import Files
+lazy from archlint.importers.importing import AUTO, SourceRequest, import_sources
 
 _KEYS_THAT_NAME_FILES = ("rules", "baseline")
 
@@ -71,8 +74,6 @@ class ChangeConfigurations(Configurations):
 
     def _fall_back_to_head(self, head: Configuration, *, is_of_run: bool) -> Configuration:
         """Return the head's configuration without its new suppressions and what the base can't load. Add a note."""
-        from archlint.engine.configuration.repaired import without_added_suppressions, without_unknown_selectors
-
         self.left_out.append(
             f"the configuration at {self._files.label.removesuffix(':')} fails to load, so the new one is used "
             "without its new suppressions"
@@ -84,8 +85,6 @@ class ChangeConfigurations(Configurations):
 
     def _verify_loads(self, configuration: Configuration, run_configuration: Configuration, files: Files) -> None:
         """Raise UsageError if a run with this configuration would fail on its rules, options, plugins or baseline."""
-        from archlint.engine.configuration.settings import verify, verify_required_plugins
-
         registry = self._registry(run_configuration, files)
         verify(configuration, registry)
         verify_required_plugins(run_configuration, registry)
@@ -94,8 +93,6 @@ class ChangeConfigurations(Configurations):
 
     def _registry(self, run_configuration: Configuration, files: Files) -> Registry:
         """Return the registry with the rule files of the command line, or else those of the configuration."""
-        from archlint.engine.registration import load_registry
-
         return load_registry(rules=self._rules or run_configuration.paths("rules"), source=files, deferred=True)
 
     def _without_broken_files(self, file: ConfigurationFile) -> ConfigurationFile:
@@ -126,9 +123,6 @@ def _verify_choice(configuration: Configuration, tree: Tree) -> None:
     """Raise UsageError if `applications` names a missing folder, or `env` an environment that does not exist."""
     if not any(_environment_choice(configuration)):
         return
-    from archlint.engine.live.choice import configured_choice
-    from archlint.importers.importing import AUTO, SourceRequest, import_sources
-
     choice = configured_choice(configuration)
     # Only an import finds the environments.
     if env := configuration.stated("env"):
@@ -140,13 +134,9 @@ def _verify_choice(configuration: Configuration, tree: Tree) -> None:
 
 def _load_file(key: str, path: str, files: Files) -> None:
     """Load a rule file or a baseline, only to raise UsageError if it is broken."""
-    from archlint.engine.registration import load_registry
-
     if key == "rules":
         load_registry(rules=[path], source=files, deferred=True)
     else:
-        from archlint.engine.suppression.baseline_file import read_baseline
-
         # A baseline that the change adds is on the disk, but not in the base revision's `files`.
         read_baseline(path, load_registry(deferred=True), must_exist=not DISK.is_file(path), files=files)
 

@@ -7,22 +7,18 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence, Set
+from datetime import date
 from difflib import SequenceMatcher
 from itertools import zip_longest
-from typing import TYPE_CHECKING
 
+from archlint.common.records import NamedTuple
 from archlint.engine.trials import link_alone
 from archlint.files.live_manifests import is_live
 from archlint.manifest.loading import load
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.reader import read
-from archlint.common.records import NamedTuple
-
-if TYPE_CHECKING:
-    from datetime import date
-
-    from archlint.files.discovery import Source
-    from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.files.discovery import Source
+lazy from archlint.knowledge.catalogue import Catalogue
 
 _WORD = re.compile(r"[\w.-]+|[ \t]+|.", re.DOTALL)
 _MAX_WORDS = 2_000

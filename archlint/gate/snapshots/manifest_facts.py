@@ -8,23 +8,21 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from archlint.gate.snapshots.rewriting import data_of, with_data
-from archlint.gate.snapshots.system_snapshot import Data, mappings_in
 from archlint.engine.reporting.building import system_name_in
 from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live
 from archlint.files.paths import relative_path, with_slashes
+from archlint.gate.snapshots.rewriting import data_of, with_data
+from archlint.gate.snapshots.system_snapshot import Data, mappings_in
 from archlint.manifest.field_paths import item_name, targets_of_link
 from archlint.manifest.layers import DEPLOYED, FROM, MISREAD
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.models import EDGE_KEYS
 from archlint.system.build import COMPONENT_SECTIONS
-
-if TYPE_CHECKING:
-    from archlint.engine.live.joining import JoinedManifest
-    from archlint.files.tree import Tree
+lazy from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.files.tree import Tree
 
 _DEMANDS = frozenset({"load", "peak", "average", "capacity", "connections", "slo", "tier", "requires"})
 """The fields for a system's load and SLOs, and for the capacities that they are compared with."""

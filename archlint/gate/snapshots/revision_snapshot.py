@@ -4,28 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Container, Mapping, Sequence
 from functools import cache, cached_property
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from archlint.gate.snapshots.manifest_facts import DraftedLink, base_file_of
-from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+from archlint.common.records import replace
 from archlint.engine.linting import load_catalogue
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.trials import link_alone, link_files
-from archlint.files.discovery import shown_path
+from archlint.files.discovery import Source, shown_path
 from archlint.files.inventory import Contents
+from archlint.gate.snapshots.manifest_facts import DraftedLink, base_file_of
+from archlint.gate.snapshots.system_snapshot import SystemSnapshot
 from archlint.manifest.loading import load_document
 from archlint.manifest.text.reader import Document, read
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.engine.findings.results import Report
-    from archlint.engine.live.joining import JoinedManifest
-    from archlint.engine.request import Request
-    from archlint.files.discovery import Source
-    from archlint.importers.selection.evidence import AppliedRoot
-    from archlint.importers.selection.repository import Repository
-    from archlint.system.elements import System
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.engine.request import Request
+lazy from archlint.importers.selection.evidence import AppliedRoot
+lazy from archlint.importers.selection.repository import Repository
+lazy from archlint.system.elements import System
 
 
 class RevisionSnapshot:

@@ -4,18 +4,16 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from archlint.gate.snapshots.values import long_form
+from archlint.common.records import dataclass
 from archlint.files.discovery import Source
+from archlint.gate.snapshots.values import long_form
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import ABSENT, NAMING, TreeCopy, value_at
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.gate.snapshots.system_snapshot import Data, SystemSnapshot
-    from archlint.manifest.text.problems import Path
+lazy from archlint.gate.snapshots.system_snapshot import Data, SystemSnapshot
+lazy from archlint.manifest.text.problems import Path
 
 NEW_ITEM = -1
 """The last step of the path of a list item that a snapshot does not have."""

@@ -4,20 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.technology import running
+from archlint.common.records import replace
 from archlint.engine.reporting.building import system_name_in
 from archlint.manifest.defaults import merge_defaults, supplied_by
-from archlint.common.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
-
-if TYPE_CHECKING:
-    from archlint.engine.live.joining import JoinedManifest
-    from archlint.manifest.origins import ValueOrigin
-    from archlint.manifest.text.problems import Path
-    from archlint.manifest.text.reader import Document
-    from archlint.system.elements import Component, System
+lazy from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.manifest.origins import ValueOrigin, origins_of
+lazy from archlint.manifest.text.problems import Path
+lazy from archlint.manifest.text.reader import Document
+lazy from archlint.system.elements import Component, System
 
 Data = dict[str, Any]
 Kind = tuple[str, str]
@@ -98,8 +96,6 @@ class SystemSnapshot:
         """Return the origins that the manifest gives to its own values, as they are written."""
         if "origins" not in self.document.text or self.system is None:
             return {}
-        from archlint.manifest.origins import origins_of
-
         written = origins_of(replace(self.document, origin_overrides=()))
         return {path: origin for path, origin in written.items() if not self.is_drafted(path)}
 

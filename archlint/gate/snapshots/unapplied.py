@@ -6,11 +6,9 @@ On its own, a revision can't tell such a path from one that is applied by hand, 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-    from archlint.importers.selection.evidence import AppliedRoot
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
+lazy from archlint.importers.selection.evidence import AppliedRoot
 
 
 def unapplied_paths(base: RevisionSnapshot, head: RevisionSnapshot) -> tuple[tuple[str, ...], tuple[str, ...]]:

@@ -4,19 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterator
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.engine.findings.results import THERE
 from archlint.manifest.fast_path.specs import Spec
 from archlint.manifest.text.credentials import HIDDEN, names_a_secret
 from archlint.manifest.text.public_names import PublicNames, declared_names
-from archlint.system.elements import ATTRIBUTES
-
-if TYPE_CHECKING:
-    from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-    from archlint.manifest.origins import ValueOrigin
-    from archlint.manifest.text.problems import Path
-    from archlint.system.elements import Element
+from archlint.system.elements import ATTRIBUTES, Element
+lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
+lazy from archlint.manifest.origins import ValueOrigin
+lazy from archlint.manifest.text.problems import Path
 
 _MAX_TEXT_LENGTH = 60
 _SIGNIFICANT_DIGITS = 12

@@ -5,15 +5,12 @@ from __future__ import annotations
 import math
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.analysis.duplicates.repeated_writes import RepeatedWrites
 from archlint.analysis.formulas.thresholds import TOLERANCE, exceeds
 from archlint.analysis.load.rates.send_counts import comparable_totals, count_per_request
 from archlint.analysis.technology import slug_of
-
-if TYPE_CHECKING:
-    from archlint.system.elements import Call, Element
+lazy from archlint.system.elements import Call, Element
 
 _Counts = Mapping["Call", float]
 """How often one repeat makes each write, on average."""

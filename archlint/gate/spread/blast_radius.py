@@ -4,23 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import cache, cached_property
-from typing import TYPE_CHECKING
 
 from archlint.analysis.requests.flow_reach import FlowReach, WriteReach
 from archlint.analysis.requests.units import units_of
 from archlint.analysis.technology import behaves
+from archlint.common.records import dataclass
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.priority import exceeds_a_limit, is_single_point, loses_data
 from archlint.engine.trials import analyses_without_values
 from archlint.plugin import Trait
-from archlint.common.records import dataclass
 from archlint.system.elements import Cache, Component, Datastore, Element, Flow, Send, System
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.analysis.duplicates.repeated_writes import RepeatedWrites
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.spread.outages import ReportedOutage
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.analysis.duplicates.repeated_writes import RepeatedWrites
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.engine.running.origins import Origins
+lazy from archlint.gate.spread.outages import ReportedOutage, flows_with_own_hits
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,16 +50,12 @@ class BlastRadius:
     @cached_property
     def without_guesses(self) -> BlastRadius:
         """Return the blast radius without the calls that an importer only guessed."""
-        from archlint.engine.running.origins import Origins
-
         guessed = Origins(self._analyses.systems.values()).guessed
         certain = analyses_without_values(self._analyses, guessed) if guessed else None
         return BlastRadius(certain) if certain else self
 
     @cached_property
     def writes(self) -> RepeatedWrites:
-        from archlint.analysis.duplicates.repeated_writes import RepeatedWrites
-
         return RepeatedWrites(self._analyses)
 
     def subject_of(self, finding: ReportedFinding) -> Element | None:
@@ -74,8 +68,6 @@ class BlastRadius:
         subject = self.subject_of(finding)
         if not is_single_point(finding) or not isinstance(subject, Component):
             return None
-        from archlint.gate.spread.outages import ReportedOutage
-
         return ReportedOutage(finding, subject, self._analyses)
 
     def impacts_of(self, finding: ReportedFinding, head_finding: ReportedFinding) -> list[FlowImpact]:
@@ -166,8 +158,6 @@ class BlastRadius:
     @cached_property
     def _individually_analysed_flows(self) -> int:
         """Return a bit mask of the flows that `SinglePoint.hits` lists individually."""
-        from archlint.gate.spread.outages import flows_with_own_hits
-
         return self.units.origins.of(*flows_with_own_hits(self._analyses))
 
 

@@ -5,16 +5,14 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.analysis.requests.slo_scope import is_best_effort
-from archlint.plugin import Trait
 from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.gate.spread.blast_radius import BlastRadius, FlowImpact
-    from archlint.system.elements import Flow
+from archlint.plugin import Trait
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.gate.spread.added_writes import added_writes
+lazy from archlint.gate.spread.blast_radius import BlastRadius, FlowImpact
+lazy from archlint.system.elements import Flow
 
 FlowName = tuple[str, str]
 """The names of a system and of one of its flows."""
@@ -72,8 +70,6 @@ class NewlyAffected:
         subject = self._head.subject_of(finding)
         if subject is None or {Trait.IRREVERSIBLE, Trait.DUPLICATE_WRITE}.isdisjoint(finding.traits):
             return []
-        from archlint.gate.spread.added_writes import added_writes
-
         base_subjects = list(filter(None, map(self._base.subject_of, base_findings)))
         added = added_writes(self._base.writes, base_subjects, self._head.writes, subject)
         return [Affected(write.name or write.called, is_write=True, blocks=True) for write in added]

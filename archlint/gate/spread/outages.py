@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.analysis.availability.cuts import Hit, SinglePoint, is_followed_with_others, is_major
 from archlint.analysis.availability.domains import Domain
@@ -12,13 +11,11 @@ from archlint.analysis.availability.downtime import Budget
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.requests.objectives import BEYOND_ONE_PROVIDER
 from archlint.analysis.requests.slo_scope import SloScope
-from archlint.plugin import Trait
 from archlint.common.records import replace
+from archlint.plugin import Trait
 from archlint.system.elements import Component, External, Flow, Topic, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.analyses import Analyses
-    from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.engine.findings.results import ReportedFinding
 
 
 def flows_with_own_hits(analyses: Analyses) -> Iterator[Flow]:

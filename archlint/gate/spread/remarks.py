@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.common.phrases import listed_names
 from archlint.system.naming import name_flows
-
-if TYPE_CHECKING:
-    from archlint.gate.spread.newly_affected import Affected
+lazy from archlint.gate.spread.newly_affected import Affected
 
 _MAX_NAMES = 5
 

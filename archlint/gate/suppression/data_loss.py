@@ -5,15 +5,13 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.needed_ignores import WITHOUT_HASH_COMMENTS
 from archlint.engine.findings.priority import loses_stored_data, store_of
 from archlint.engine.suppression.admission import name_in_its_file, pattern_of, subject_name
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding, Suppressed
-    from archlint.gate.deciding.new_findings import NewFindings
+lazy from archlint.engine.findings.results import Report, ReportedFinding, Suppressed
+lazy from archlint.engine.live.ignore_comments import component_origin
+lazy from archlint.gate.deciding.new_findings import NewFindings
 
 Line = tuple[str, int]
 _Store = tuple[str, str]
@@ -73,8 +71,6 @@ class NewLosses:
             return
         if loss.module_call:
             yield loss.module_call
-        from archlint.engine.live.ignore_comments import component_origin
-
         origin = component_origin(draft, loss)
         if origin is not None and not origin.file.name.endswith(WITHOUT_HASH_COMMENTS):
             yield origin.file.name, origin.place.line

@@ -5,15 +5,12 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 from functools import cache, cached_property
-from typing import TYPE_CHECKING
 
-from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.common.records import NamedTuple
-
-if TYPE_CHECKING:
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.gate.snapshots.system_snapshot import Data
-    from archlint.engine.suppression.ignore_syntax import WrittenIgnore
+from archlint.engine.findings.needed_ignores import PLACEHOLDER
+lazy from archlint.engine.suppression.ignore_syntax import WrittenIgnore, written_ignores
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.snapshots.system_snapshot import Data
 
 _Wording = tuple[frozenset[str], str, bool]
 
@@ -71,8 +68,6 @@ class SuppressionDiff:
         return head.count(_wording(ignore)) > base.count(_wording(ignore))
 
     def _read_ignores(self, name: str) -> _IgnoresByRevision:
-        from archlint.engine.suppression.ignore_syntax import written_ignores
-
         file = self._file(name)
         return _IgnoresByRevision(list(written_ignores(file.base)), list(written_ignores(file.head)))
 

@@ -3,22 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.needed_ignores import PLACEHOLDER, THIS_EDIT, NeededIgnore
 from archlint.engine.findings.priority import loses_stored_data, store_of
 from archlint.engine.findings.results import EvidenceRow, ReportedFinding, Suppressed
-from archlint.gate.suppression.diff import SuppressionDiff
 from archlint.engine.suppression.admission import OWN_COMMENT_NEEDED, not_counted_row
+from archlint.gate.suppression.diff import SuppressionDiff
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import WARNING
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.listed_edits import EditGroup
-    from archlint.gate.deciding.edit_groups import EditGroups
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.engine.suppression.ignore_syntax import WrittenIgnore
+lazy from archlint.engine.findings.listed_edits import EditGroup
+lazy from archlint.engine.suppression.ignore_syntax import WrittenIgnore
+lazy from archlint.gate.deciding.edit_groups import EditGroups
+lazy from archlint.gate.revision_pair import RevisionPair
 
 
 class EditIgnores:

@@ -3,22 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import route_steps
-from archlint.engine.findings.results import EvidenceRow, FindingRemark, Suppressed, with_remarks
-from archlint.gate.suppression.diff import SuppressionDiff
-from archlint.gate.suppression.new_ignores import ChangeSuppressions
+from archlint.engine.findings.results import (
+    EvidenceRow,
+    FindingRemark,
+    Report,
+    ReportedFinding,
+    Suppressed,
+    with_remarks,
+)
 from archlint.engine.suppression.admission import SHARED_COMMENT_ROW, is_filled_in, not_counted_row
 from archlint.engine.suppression.marking import deciding_suppression
 from archlint.engine.suppression.one_cause import AcceptedCauses
+from archlint.gate.suppression.diff import SuppressionDiff
+from archlint.gate.suppression.new_ignores import ChangeSuppressions
 from archlint.plugin import INFO, Trait
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.gate.deciding.new_findings import NewFindings
-    from archlint.gate.matching.findings import FindingMatches
+lazy from archlint.gate.deciding.new_findings import NewFindings
+lazy from archlint.gate.matching.findings import FindingMatches
 
 
 def with_existing_suppressions(report: Report, new_findings: NewFindings) -> Report:

@@ -12,8 +12,8 @@ import os
 import re
 from collections.abc import Iterable, Iterator
 from functools import cached_property
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.needed_ignores import (
@@ -25,8 +25,6 @@ from archlint.engine.findings.needed_ignores import (
 from archlint.engine.findings.priority import loses_stored_data, store_of
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
-from archlint.gate.matching.finding_keys import is_worse_for_gate
-from archlint.gate.suppression.diff import SuppressionDiff
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS
 from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.admission import (
@@ -37,14 +35,15 @@ from archlint.engine.suppression.admission import (
     subject_name,
 )
 from archlint.engine.suppression.worsened_findings import exposure_text
+from archlint.gate.matching.finding_keys import is_worse_for_gate
+from archlint.gate.suppression.diff import SuppressionDiff
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import Trait
-from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.gate.deciding.new_findings import NewFindings
-    from archlint.gate.suppression.data_loss import NewLosses
-    from archlint.system.elements import System
+lazy from archlint.engine.suppression.reach import SuppressionScope, is_inside, reach_of_file
+lazy from archlint.gate.deciding.new_findings import NewFindings
+lazy from archlint.gate.suppression.data_loss import NewLosses
+lazy from archlint.manifest.text.writing import scalar
+lazy from archlint.system.elements import System
 
 _ADVISED_TERM = datetime.timedelta(days=90)
 
@@ -75,8 +74,6 @@ class ChangeSuppressions:
 
     @cached_property
     def losses(self) -> NewLosses:
-        from archlint.gate.suppression.data_loss import NewLosses
-
         return NewLosses(self._report, self._new_findings)
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
@@ -204,8 +201,6 @@ class ChangeSuppressions:
             return True
         if _owner_of(added.file, site, sites.values()) is not site:
             return False
-        from archlint.engine.suppression.reach import SuppressionScope, reach_of_file
-
         is_waiver = added.suppression.by == "waiver"
         reach = SuppressionScope(productions=added.environments) if is_waiver else reach_of_file(added.file, site)
         return reach.covers(site)
@@ -238,8 +233,6 @@ def needed_waiver(
     finding: ReportedFinding, system: System, route: str, today: datetime.date, environment: str = ""
 ) -> NeededIgnore:
     """Return the waiver at a route of the system that accepts the finding as it is now, and no worse."""
-    from archlint.manifest.text.writing import scalar
-
     fields = [f"check: {finding.selector}", f"path: {scalar(route)}"]
     if finding.exposure is not None:
         fields.append(f"at: {exposure_text(finding.exposure)}")
@@ -254,8 +247,6 @@ def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:
     """Return the site that a file belongs to: `site` if that reads it, and otherwise the nearest enclosing project."""
     if file in site.files:
         return site
-    from archlint.engine.suppression.reach import is_inside
-
     around = [other for other in (site, *sites) if is_inside(file, other.project)]
     return max(around, key=lambda other: (file in other.files, len(os.path.realpath(other.project))), default=site)
 

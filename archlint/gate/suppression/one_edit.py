@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice, loses_stored_data
 from archlint.engine.findings.results import Cause, Report, ReportedFinding
-from archlint.gate.diff.changed_values import values_by_line
 from archlint.engine.suppression.one_cause import AcceptedCauses
+from archlint.gate.diff.changed_values import values_by_line
 from archlint.plugin import Trait
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.gate.deciding.new_findings import NewFindings
-    from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.deciding.new_findings import NewFindings
+lazy from archlint.gate.revision_pair import RevisionPair
 
 
 def with_joined_findings(report: Report, new_findings: NewFindings) -> Report:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterator, Sequence
 
+from archlint.common.records import replace
 from archlint.engine.findings.needed_ignores import PLACEHOLDER, IgnoreChoice, NeededIgnore, merge_ignores
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
@@ -15,7 +16,6 @@ from archlint.engine.suppression.marking import Suppressor, suppressed
 from archlint.engine.suppression.one_cause import AcceptedCauses
 from archlint.engine.suppression.shared_values import reason_for_all
 from archlint.plugin import WARNING
-from archlint.common.records import replace
 
 IgnoreFinder = Callable[[ReportedFinding], NeededIgnore | None]
 _SUGGESTED_IGNORE = Suppressed("inline", PLACEHOLDER, is_new=True)

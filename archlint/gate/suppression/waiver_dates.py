@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from archlint.common.records import replace
 from archlint.engine.findings.results import DatedWaiver, Report, ReportedFinding
 from archlint.engine.reporting.building import system_name_in
 from archlint.files.discovery import Source
@@ -12,10 +13,7 @@ from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.reader import Document, read
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.revision_pair import RevisionPair
 
 
 class WaiverDates:

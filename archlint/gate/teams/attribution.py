@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from functools import cache, cached_property
-from typing import TYPE_CHECKING
 
+from archlint.common.notes import Note
+from archlint.common.records import replace
 from archlint.engine.findings.between_systems import link_towards, routes_around, subject_of
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.places import place_of_field, route_of
@@ -18,24 +19,19 @@ from archlint.engine.findings.results import (
     ReportedFinding,
     with_remarks,
 )
+from archlint.engine.suppression.marking import with_findings
+from archlint.engine.teams.moving import is_their_own_matter, moved, remark_on_other_teams, with_other_teams
+from archlint.engine.teams.own_suppressions import waivers_of, ways_between
 from archlint.gate.attribution.rollback_advice import rollback_of_edit
 from archlint.gate.matching.finding_keys import has_less_exposure, is_worse_for_gate
 from archlint.gate.suppression.new_ignores import needed_waiver
 from archlint.gate.teams.broken_references import broken_by_change, reference_of, removal_edits
 from archlint.gate.teams.own_waivers import find_suppressing_waiver
-from archlint.engine.suppression.marking import with_findings
-from archlint.engine.teams.moving import is_their_own_matter, moved, remark_on_other_teams, with_other_teams
-from archlint.engine.teams.own_suppressions import waivers_of, ways_between
 from archlint.manifest.text.problems import Place
-from archlint.common.notes import Note
 from archlint.plugin import WARNING
-from archlint.common.records import replace
-from archlint.system.elements import Component
-
-if TYPE_CHECKING:
-    from archlint.gate.deciding.new_findings import NewFindings
-    from archlint.gate.snapshots.added_loads import JoinedSystems
-    from archlint.system.elements import Element
+from archlint.system.elements import Component, Element
+lazy from archlint.gate.deciding.new_findings import NewFindings
+lazy from archlint.gate.snapshots.added_loads import JoinedSystems
 
 
 class CrossSystemAttribution:

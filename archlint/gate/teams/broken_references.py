@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.engine.findings.listed_edits import WrittenEdit
 from archlint.engine.findings.results import THERE, Edit, ReportedAlternative, ReportedFinding
 from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.text.tree import value_at
-from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.other_systems import OtherSystems, RemovedSystem
-    from archlint.gate.matching.systems import SystemPair
-    from archlint.gate.revision_pair import RevisionPair
-    from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
+lazy from archlint.engine.findings.other_systems import OtherSystems, RemovedSystem
+lazy from archlint.gate.matching.systems import SystemPair
+lazy from archlint.gate.revision_pair import RevisionPair
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
-from archlint.gate.suppression.diff import SuppressionDiff
 from archlint.engine.suppression.waivers import waiver_as_suppression
 from archlint.engine.teams.own_suppressions import waivers_of
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding, Suppressed
-    from archlint.gate.deciding.new_findings import NewFindings
-    from archlint.system.elements import Element
+from archlint.gate.suppression.diff import SuppressionDiff
+lazy from archlint.engine.findings.results import ReportedFinding, Suppressed
+lazy from archlint.gate.deciding.new_findings import NewFindings
+lazy from archlint.system.elements import Element
 
 
 def find_suppressing_waiver(

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterator
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.between_systems import needed_by, senders
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
@@ -11,11 +10,9 @@ from archlint.engine.findings.places import route_of
 from archlint.gate.diff.fields import ChangedField, overlap
 from archlint.gate.matching.elements import element_at
 from archlint.system.elements import Component, Dependency, Element, Outside, Service, System, stated
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.other_systems import UnreadSystem
-    from archlint.gate.diff.classified_edits import ClassifiedEdit, ClassifiedEdits
-    from archlint.gate.matching.systems import SystemPair
+lazy from archlint.engine.findings.other_systems import UnreadSystem
+lazy from archlint.gate.diff.classified_edits import ClassifiedEdit, ClassifiedEdits
+lazy from archlint.gate.matching.systems import SystemPair
 
 _LABELS = frozenset({"description", "owner", "tags", "documented", "origins"})
 _SENDING_FIELDS = ("load", "operations", "rate_limit", "reconnect", "requests_per_start", "retries", "settings")

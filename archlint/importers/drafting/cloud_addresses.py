@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator, Set
 from functools import cache
 
+from archlint.common.records import dataclass
 from archlint.knowledge.parsing import rows_of
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.resources import Resource
-from archlint.common.records import dataclass
 
 _LABEL = r"[a-z0-9-]{1,63}"
 _PLACEHOLDERS = {

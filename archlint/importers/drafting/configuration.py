@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import takewhile
 from types import MappingProxyType
+lazy import shlex
 
 from archlint.knowledge.catalogue import Catalogue
 from archlint.production.parts import UNKNOWN_TEXT
@@ -191,8 +192,6 @@ def without_comments(script: str) -> str:
 
 def words_of(texts: Iterable[str]) -> list[str]:
     """Split one or more command texts into words, as a shell does."""
-    import shlex
-
     words: list[str] = []
     for text in texts:
         try:

@@ -7,12 +7,12 @@ from functools import cache
 from types import MappingProxyType
 from typing import Any
 
+from archlint.common.records import dataclass, field
 from archlint.importers.selection.record import LinkKey
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.problems import Path
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass, field
 
 
 @dataclass(slots=True)

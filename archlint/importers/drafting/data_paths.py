@@ -6,12 +6,12 @@ import re
 from collections.abc import Iterable
 from pathlib import PurePosixPath
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Component
 from archlint.importers.drafting.lone_copies import runs_a_script
 from archlint.knowledge.parsing import rows_of
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.programs import Program
-from archlint.common.records import dataclass
 
 _OFFICIAL_IMAGES = {"postgres": "postgresql", "mysql": "mysql", "mariadb": "mariadb", "mongo": "mongodb"}
 _POSTGRES_HOME = PurePosixPath("/var/lib/postgresql")

@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Component, Draft, Section
 from archlint.importers.drafting.names import slug
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass
 
 _MESSAGES = re.compile(
     r"\b(publish(es)?|subscribes?|emits?|enqueues?|notif(y|ies))\b|\b(sends?|delivers?|streams?|consumes?|receives?)\b"

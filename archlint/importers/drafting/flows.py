@@ -6,6 +6,7 @@ import os
 from collections import deque
 from collections.abc import Iterator
 
+from archlint.common.records import dataclass
 from archlint.files.boundary import contains
 from archlint.importers.drafting.declared import has_pool
 from archlint.importers.drafting.draft import Component, Draft, Statement
@@ -14,7 +15,6 @@ from archlint.importers.selection.record import Choice, Goals
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.names import drafted_flow, normal
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass
 
 SYSTEM_OBJECTIVE = "system.slo"
 """A placeholder for the objective: a live manifest sets one for all flows, so the draft sets none."""

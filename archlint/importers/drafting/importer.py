@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 
+from archlint.common.records import dataclass, field
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import SourceFile
-from archlint.common.records import dataclass, field
 
 DATA_FILES = ("*.yaml", "*.yml", "*.json")
 

@@ -6,11 +6,11 @@ from collections.abc import Mapping
 from functools import cache
 from types import MappingProxyType
 
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.technologies import of_slug, of_words
 from archlint.knowledge.catalogue import Catalogue
-from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass
 
 _SECTIONS: Mapping[str, Section] = MappingProxyType(
     {

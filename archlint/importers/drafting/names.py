@@ -6,8 +6,8 @@ import re
 import unicodedata
 from collections.abc import Sequence
 
-from archlint.manifest.text.credentials import without_credentials
 from archlint.common.phrases import common_prefix_length
+from archlint.manifest.text.credentials import without_credentials
 from archlint.production.parts import UNKNOWN_TEXT
 
 _MAX_LENGTH = 250

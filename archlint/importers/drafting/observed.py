@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass, field
 from archlint.importers.drafting.draft import Draft, Section
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.technologies import KnownTechnology, is_load_generator, of_slug, of_words
-from archlint.common.name_words import words_of_name
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass, field
 
 _NOT_A_STORE_WORDS = frozenset(
     {

@@ -6,9 +6,9 @@ import re
 from collections.abc import Mapping
 from types import MappingProxyType
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.technologies import RESOURCES
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

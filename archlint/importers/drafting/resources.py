@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from archlint.common.records import dataclass, field
 from archlint.importers.drafting.cloud_addresses import cloud_addresses, may_be_in_region
 from archlint.importers.drafting.draft import Component
 from archlint.importers.drafting.names import as_name
@@ -13,7 +14,6 @@ from archlint.knowledge.words import word_list
 from archlint.production import resources as deployed
 from archlint.production.parts import Origin
 from archlint.production.values import Value
-from archlint.common.records import dataclass, field
 
 MONITOR = re.compile("|".join(word_list("monitor")), re.IGNORECASE)
 _ARN = re.compile(r"arn:[\w-]+:([\w-]+):([\w-]*):(\w*):(.+)", re.DOTALL)

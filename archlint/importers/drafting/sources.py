@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import TypeVar
 
+from archlint.common.records import dataclass, field
 from archlint.files.boundary import repository_of, root_of, why_outside
 from archlint.files.paths import relative_path, with_slashes
 from archlint.importers.drafting.draft import Draft
@@ -16,7 +17,6 @@ from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.record import Inventory
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import Origin, SourceError, SourceFile
-from archlint.common.records import dataclass, field
 
 T = TypeVar("T")
 

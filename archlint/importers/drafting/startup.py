@@ -8,6 +8,7 @@ from itertools import chain, takewhile
 
 from archlint.analysis.operations.support import runtime_in, support_of_runtime, withdrawal_of
 from archlint.analysis.settings.configuration import size, time
+from archlint.common.records import NamedTuple
 from archlint.importers.drafting.configuration import without_comments
 from archlint.importers.drafting.draft import Component, Statement
 from archlint.importers.drafting.quantities import duration
@@ -15,7 +16,6 @@ from archlint.knowledge.libraries.building import languages
 from archlint.knowledge.words import commands_in, word_list, word_set, words_by_kind
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.schedulers import is_role_variable, is_scheduler_role, names_a_lock
-from archlint.common.records import NamedTuple
 
 Text = tuple[str, Origin]
 

@@ -7,12 +7,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from types import MappingProxyType
 
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Section
 from archlint.knowledge.generated.known_names import NAMES
 from archlint.knowledge.generated.known_signs import IMAGES, KINDS, PORTS, RESOURCES, SCHEMES
 from archlint.knowledge.words import word_list, words_by_kind
-from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass
 
 __all__ = ["PORTS", "RESOURCES", "SCHEMES", "KnownTechnology", "of_image", "of_slug", "of_words", "slug_of"]
 

@@ -10,9 +10,9 @@ from typing import Any
 import yaml
 from yaml.events import ScalarEvent, StreamEndEvent
 
+from archlint.common.speedups.yaml_import import LOADER
 from archlint.manifest.text.comments import Comment, directives_in, may_have_directives
 from archlint.production.parts import SourceFile
-from archlint.common.speedups.yaml_import import LOADER
 
 _BLOCK_STYLES = ("|", ">")
 _GO_TEMPLATE_COMMENT = re.compile(r"\{\{(?:- )?/\*( *archlint[^\r\n*]*)\*/(?: -)?\}\}(?=[ \t]*(?:[\r\n]|\Z))")

@@ -6,6 +6,10 @@ import re
 from functools import cached_property
 
 from archlint.production.parts import Part, SourceError, SourceFile
+lazy from archlint.importers.reading.json_tree import read_json
+lazy from archlint.importers.reading.toml_tree import read_toml
+lazy from archlint.importers.reading.yaml_tree import read_yaml
+lazy from archlint.manifest.text.decoding import decode_text
 
 MAX_BYTES = 64 * 1024 * 1024
 
@@ -36,17 +40,11 @@ class ParsedFile(SourceFile):
     def _parse(self) -> tuple[Part, ...]:
         """Parse the text as TOML, JSON or YAML. Raises TemplateError for a template, SourceError for bad syntax."""
         if self.name.endswith(".toml"):
-            from archlint.importers.reading.toml_tree import read_toml
-
             return read_toml(self)
         if "{{" in self.text and _HELM_SYNTAX.search(self.text):
             raise TemplateError(self.name, _UNRENDERED_MESSAGE)
         if self.text.lstrip()[:1] in ("{", "["):
-            from archlint.importers.reading.json_tree import read_json
-
             return read_json(self)
-        from archlint.importers.reading.yaml_tree import read_yaml
-
         try:
             return read_yaml(self)
         except SourceError as error:
@@ -75,8 +73,6 @@ def _may_be_template_error(text: str, error: SourceError) -> bool:
 
 def decode(name: str, source: bytes) -> str:
     """Return the text of a file, without a byte order mark. Raises SourceError if it is too large or not text."""
-    from archlint.manifest.text.decoding import decode_text
-
     if len(source) > MAX_BYTES:
         raise SourceError(name, f"the file is larger than {MAX_BYTES // 1024 // 1024} MiB")
     text, problem = decode_text(source)

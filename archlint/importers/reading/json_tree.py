@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from archlint.production.parts import Fields, Items, Part, SourceError, SourceFile, Span, SyntaxFault, pointed_at
+lazy from archlint.importers.reading.yaml_tree import read_yaml
 
 MAX_DEPTH = 100
 
@@ -61,8 +62,6 @@ def _is_json_sequence(error: json.JSONDecodeError, text: str) -> bool:
 
 def _read_as_yaml(file: SourceFile, error: json.JSONDecodeError) -> tuple[Part, ...]:
     """Return the documents of a file that is not JSON, read as YAML. If that fails too, raise the JSON error."""
-    from archlint.importers.reading.yaml_tree import read_yaml
-
     try:
         return read_yaml(file)
     except SourceError:

@@ -6,6 +6,7 @@ import re
 from bisect import bisect_right
 from collections.abc import Callable, Iterable
 from itertools import accumulate
+lazy from difflib import SequenceMatcher
 
 from archlint.importers.reading.files import ParsedFile
 from archlint.importers.reading.yaml_tree import read_yaml
@@ -131,8 +132,6 @@ def read_rendered(text: str, origin: Origin) -> tuple[Part, ...]:
 
 def _align_by_keys(lines: list[str], template_lines: list[str]) -> dict[int, int]:
     """Map the index of each rendered line to that of the template line with the same YAML key, if there is one."""
-    from difflib import SequenceMatcher
-
     keys = [line.partition(":")[0].strip() for line in lines]
     template_keys = [line.partition(":")[0].strip() for line in template_lines]
     blocks = SequenceMatcher(None, keys, template_keys).get_matching_blocks()

@@ -17,10 +17,12 @@ from yaml.events import (
     StreamEndEvent,
 )
 
-from archlint.importers.reading.tokens import mask_tokens, unmask_tokens
-from archlint.production.parts import Fields, Items, Part, SourceError, SourceFile, Span, SyntaxFault, pointed_at
 from archlint.common.speedups.yaml_import import LOADER
 from archlint.common.yaml_scalars import CORE, Memo
+from archlint.importers.reading.tokens import mask_tokens, unmask_tokens
+from archlint.production.parts import Fields, Items, Part, SourceError, SourceFile, Span, SyntaxFault, pointed_at
+lazy from archlint.manifest.text.syntax import syntax_problem
+lazy from archlint.manifest.text.typos import invisible_near
 
 MAX_DEPTH = 100
 MAX_EXPANDED = 100_000
@@ -34,9 +36,6 @@ def read_yaml(file: SourceFile) -> tuple[Part, ...]:
     try:
         return tuple(_DeploymentTreeBuilder(file).documents())
     except yaml.YAMLError as error:
-        from archlint.manifest.text.syntax import syntax_problem
-        from archlint.manifest.text.typos import invisible_near
-
         problem = syntax_problem(error, file.text)
         problem = invisible_near(problem, file.text)
         raise SyntaxFault(file.name, problem.message, problem.place) from error

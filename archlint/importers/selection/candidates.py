@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from typing import Any
 
+from archlint.common.records import dataclass, field
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.record import Entry
-from archlint.common.records import dataclass, field
 
 
 @dataclass(frozen=True, slots=True)

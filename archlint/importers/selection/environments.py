@@ -7,9 +7,9 @@ import re
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 
-from archlint.knowledge.words import word_list, word_set, words_by_kind
 from archlint.common.name_words import words_of_name
 from archlint.common.records import dataclass, replace
+from archlint.knowledge.words import word_list, word_set, words_by_kind
 
 PRODUCTION = "production"
 _SPELLINGS = words_by_kind("environment")

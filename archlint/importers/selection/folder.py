@@ -18,6 +18,7 @@ from functools import cache, cached_property
 from itertools import compress
 from pathlib import Path
 
+from archlint.common.records import dataclass, field
 from archlint.files.boundary import GIT, is_second_worktree, root_of, why_outside
 from archlint.files.discovery import display_name, is_lock_or_metadata_file
 from archlint.files.gitignore import Rules
@@ -27,7 +28,6 @@ from archlint.importers.selection.files import Files, NoTextError
 from archlint.importers.selection.links import LOOPS, TOO_MANY, FolderLinks
 from archlint.knowledge.words import word_set
 from archlint.production.parts import Part, SourceError, SourceFile
-from archlint.common.records import dataclass, field
 
 _NEVER_ENTERED = word_set("folder of programs")
 _EXTENSION_GLOB = re.compile(r"\*\.[\w.]+")

@@ -7,10 +7,10 @@ import re
 from fnmatch import fnmatchcase
 from functools import cache
 
+from archlint.common.records import dataclass
 from archlint.importers.selection.environments import words_of
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.words import word_list, word_set
-from archlint.common.records import dataclass
 
 _UNIT_TEST = re.compile(r"(?:^|/)test[/_]|[._](?:test|spec|d|config)\.\w+$")
 """Matches tests, type declarations, and the settings of tools such as `jest.config.js`."""

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 
+from archlint.common.records import dataclass, replace
 from archlint.files.inventory import Entry
 from archlint.importers.reading.extents import Extent
-from archlint.common.records import dataclass, replace
 
 REVIEW_ADVICE = "review the change manually"
 _SECRET_OR_VERSION = re.compile(r"^.*://[^/]*|^[^/]*@|(?<!:)\?.*|[#@].*|v?\d+(?:\.\d+)+|[A-Za-z0-9]{20,}")

@@ -7,6 +7,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NoReturn, cast
 
+from archlint.common.records import replace
 from archlint.files.inventory import UnreadInput, UnreadPart
 from archlint.files.log import debug
 from archlint.files.reads import Recording
@@ -16,7 +17,6 @@ from archlint.importers.selection.files import Files
 from archlint.importers.selection.record import Entry, Inventory
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import Origin, SourceFile
-from archlint.common.records import replace
 
 
 class NotIsolatedError(Exception):

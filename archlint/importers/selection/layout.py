@@ -7,6 +7,7 @@ import posixpath
 from collections.abc import Iterator, Sequence
 from functools import cached_property, partial
 
+from archlint.common.records import dataclass
 from archlint.files.gitignore import Rules
 from archlint.importers.selection.environments import (
     PRODUCTION,
@@ -22,7 +23,6 @@ from archlint.importers.selection.pipelines import Pipelines
 from archlint.importers.selection.purposes import is_named_as_mock, purpose_of
 from archlint.importers.selection.record import Inventory, Role, StatedRole
 from archlint.knowledge.words import word_list
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,7 +7,6 @@ import re
 from collections.abc import Iterable, Sequence
 from functools import cached_property
 from itertools import chain
-from typing import TYPE_CHECKING
 
 from archlint.importers.selection.environments import WantedEnvironment
 from archlint.importers.selection.folder import Folder, shell_globs_to_regex
@@ -15,9 +14,7 @@ from archlint.importers.selection.purposes import purpose_of
 from archlint.importers.selection.scripts import INSTALLS, ExtensionlessScripts, command_lines
 from archlint.knowledge.words import word_list
 from archlint.production.parts import Origin
-
-if TYPE_CHECKING:
-    from archlint.importers.selection.set_options import SetOption
+lazy from archlint.importers.selection.set_options import SetOption, SetOptions
 
 _PATHS = word_list("pipeline")
 _SCRIPTS = word_list("script")
@@ -94,8 +91,6 @@ class Pipelines:
         """Return the `--set` options that may be for the release of a chart with these values `files`."""
         if not self._script_lines("--set"):
             return []
-        from archlint.importers.selection.set_options import SetOptions
-
         return list(SetOptions(self._scripts, wanted, chart, files))
 
     def places_of(self, option: SetOption) -> list[Origin]:

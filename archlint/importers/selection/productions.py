@@ -5,6 +5,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
+from archlint.common.records import replace
 from archlint.files.inventory import Contents, Entry, Productions, UnreadProductions, Variant
 from archlint.importers.selection.environments import (
     PRODUCTION,
@@ -21,7 +22,6 @@ from archlint.importers.selection.environments import (
 from archlint.importers.selection.given_values import given_files_choose_production
 from archlint.importers.selection.record import Choice, Inventory
 from archlint.importers.selection.rules import CONFIGURED
-from archlint.common.records import replace
 
 Twin = tuple[str, str]
 """The path of something that was read, and the path of a copy that was dropped for it."""

@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from functools import cached_property
 from typing import Any, TypeVar
 
+from archlint.common.records import replace
 from archlint.files.discovery import Source, is_discovered
 from archlint.files.disk_cache import digest
 from archlint.files.gitignore import Rules
@@ -27,7 +28,6 @@ from archlint.importers.selection.record import Entry, Inventory, Role
 from archlint.importers.selection.rules import BY_NAME, CONFIGURED, RULES, UNNAMED, USED, WANTED, Rule
 from archlint.production.model import Production
 from archlint.production.parts import Origin, SourceFile
-from archlint.common.records import replace
 
 K = TypeVar("K", bound=Candidate)
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from typing import Literal
 
+from archlint.common.records import dataclass, field
 from archlint.importers.selection import (
     alternatives,
     compose,
@@ -25,7 +26,7 @@ from archlint.importers.selection.candidates import Condition, among, each
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.record import Entry, Role
 from archlint.knowledge.words import word_set
-from archlint.common.records import dataclass, field
+lazy from archlint.importers.selection.local_tools import local_tool
 
 Kind = Literal["read", "name", "alternative", "use", "doubt"]
 """The evidence that a rule uses. In a folder that is configured to deploy, only names and alternatives count."""
@@ -57,8 +58,6 @@ class Rule:
 def _local_tool(layout: Layout, root: seen.Unreached) -> str | None:
     if not layout.local_tool_files:
         return None
-    from archlint.importers.selection.local_tools import local_tool
-
     return local_tool(layout, root)
 
 

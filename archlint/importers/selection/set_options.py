@@ -6,6 +6,7 @@ import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
+from archlint.common.records import dataclass
 from archlint.importers.selection.environments import WantedEnvironment, cluster_in, read_path
 from archlint.importers.selection.script_environments import (
     environments_of,
@@ -18,7 +19,6 @@ from archlint.importers.selection.script_environments import (
     names_on,
 )
 from archlint.importers.selection.scripts import DRY_RUN, INSTALLS
-from archlint.common.records import dataclass
 
 _ARGUMENT = r"(?:\$\{\{[^{}]{0,200}\}\}|\S)+"
 _GROUPED = r"""\$\{\{[^{}]{0,200}\}\}|\$\([^()]{0,200}\)|(?P<quote>["'])(?![\s,])(?:(?!--).){0,500}?(?P=quote)"""

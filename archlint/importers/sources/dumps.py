@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
+from archlint.common.name_words import words_of_name
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.selection.purposes import purpose_of
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
-from archlint.common.name_words import words_of_name
 
 _BACKUP_PATHS = "(?is:.*(?:backup|dump|cron))"
 _TOOLS = {

@@ -5,16 +5,15 @@ These and plain templates all refer to each other, so one expansion serves the s
 
 from __future__ import annotations
 
+from archlint.common.records import replace
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources import kubernetes
 from archlint.production.parts import SourceFile
-from archlint.common.records import replace
+lazy from archlint.importers.expanders.gitops.expanding import Expansion
 
 
 def expand(repository: Repository) -> list[SourceFile]:
     """Return the Kubernetes objects that the repository deploys, expanded into source files."""
-    from archlint.importers.expanders.gitops.expanding import Expansion
-
     return Expansion(repository).files()
 
 

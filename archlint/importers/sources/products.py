@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from archlint.importers.drafting.technologies import Names, is_from_vendor, names_of_built, products_named
 from archlint.importers.selection.repository import Repository
 from archlint.production.programs import Build
+lazy from archlint.importers.sources.applications.built_images import built_image
 
 
 def identifying_names(
@@ -20,7 +21,5 @@ def identifying_names(
     is_pulled = build is None and (not names.image or is_from_vendor(names.image))
     if is_pulled or not products_named(names):
         return names
-    from archlint.importers.sources.applications.built_images import built_image  # few images need it
-
     built = built_image(names.image, build, repositories)
     return names if built is None else names_of_built(names, built, command, ports)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
+from archlint.common.records import replace
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.expanders.serverless.files import COMPOSE_NAMES, NAMES, is_a_service
@@ -13,7 +14,10 @@ from archlint.importers.selection.environments import WantedEnvironment
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources import cloudformation
 from archlint.production.parts import SourceFile
-from archlint.common.records import replace
+lazy from archlint.importers.expanders.serverless.expanding import expand_services
+lazy from archlint.importers.expanders.serverless.service import template_of
+lazy from archlint.importers.expanders.serverless.stages import choose_stage, stage_signs
+lazy from archlint.importers.expanders.serverless.variables import Service
 
 
 def recognises(file: SourceFile) -> bool:
@@ -26,17 +30,11 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
     paths = repository.named(*NAMES)
     projects = repository.named(*COMPOSE_NAMES)
     if paths or projects:
-        from archlint.importers.expanders.serverless.expanding import expand_services
-
         yield from expand_services(repository, paths, projects)
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
     """Draft the services as CloudFormation templates. Files that the user named are expanded here first."""
-    from archlint.importers.expanders.serverless.service import template_of
-    from archlint.importers.expanders.serverless.stages import choose_stage, stage_signs
-    from archlint.importers.expanders.serverless.variables import Service
-
     templates = []
     for file in sources.files:
         if is_a_service(file):

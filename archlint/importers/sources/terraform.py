@@ -13,6 +13,7 @@ from archlint.importers.selection.gaps import Gap
 from archlint.importers.sources.cloud.drafting import draft_resources
 from archlint.knowledge.words import word_list
 from archlint.production.parts import SourceFile
+lazy from archlint.importers.expanders.hcl.resources import add_resources
 
 _PLAN_ADVICE = "pass the output of `terraform show -json FILE`"
 _TERRAFORM_FORMATS = ("Terraform", "Terragrunt")
@@ -55,8 +56,6 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             draft.production.has_plan |= bool(part["resource_changes"][0])
             draft.production.is_plan_partial |= bool(part["errored"].flag() or part["deferred_changes"][0])
     if evaluated := [item for file in sources.files if isinstance(file, EvaluatedFile) for item in file.resources]:
-        from archlint.importers.expanders.hcl.resources import add_resources
-
         add_resources(evaluated, cloud)
     _skip_kubernetes_resources(sources)
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Literal, get_args
 
+from archlint.common.records import dataclass
 from archlint.knowledge.facts import spelled
 from archlint.knowledge.technology import Source
-from archlint.common.records import dataclass
 
 Layer = Literal["capability", "primitive", "pattern", "system-pattern"]
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from archlint.knowledge.conditions import VersionRange
 from archlint.common.records import dataclass
+from archlint.knowledge.conditions import VersionRange
 
 READS = {
     "flags": "the start command",

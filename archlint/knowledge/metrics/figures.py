@@ -6,8 +6,8 @@ from functools import cache
 from pathlib import Path
 from typing import Literal, get_args
 
-from archlint.knowledge.reading import CatalogueFile, Record
 from archlint.common.records import dataclass
+from archlint.knowledge.reading import CatalogueFile, Record
 
 Take = Literal["last", "median", "peak", "mean", "ratio", "p99", "slope", "highest", "wait", "skew"]
 Unit = Literal["count", "rate", "duration", "fraction", "bytes", "throughput"]

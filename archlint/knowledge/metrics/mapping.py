@@ -7,8 +7,8 @@ from functools import cache
 from pathlib import Path
 from typing import Literal
 
-from archlint.knowledge.reading import CatalogueFile, Record
 from archlint.common.records import dataclass, field, replace
+from archlint.knowledge.reading import CatalogueFile, Record
 
 PER_SECOND = {"s": 1, "ms": 1_000, "us": 1_000_000}
 """The number of each time unit in one second."""

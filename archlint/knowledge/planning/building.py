@@ -7,13 +7,13 @@ from collections.abc import Iterable, Mapping
 from functools import cache
 from pathlib import Path
 
+from archlint.common.records import NamedTuple, dataclass
 from archlint.knowledge.compiling import compiled
 from archlint.knowledge.planning.capacity import BASES, EACH, SERVES, Capacity
 from archlint.knowledge.planning.latency import REPLICATIONS, Latency, key_of
 from archlint.knowledge.planning.price import LISTED, PAYS, PER, Price, PriceList, provider_named
 from archlint.knowledge.reading import CatalogueFile, Record
 from archlint.knowledge.source import CONFIDENCES, Source, build_source
-from archlint.common.records import NamedTuple, dataclass
 
 _FOLDER = Path(__file__).parent
 BUILT_IN = tuple(_FOLDER / f"{name}.yaml" for name in ("machines", "prices", "capacities", "latencies"))

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Literal, get_args
 
-from archlint.knowledge.source import Source
 from archlint.common.records import NamedTuple
+from archlint.knowledge.source import Source
 
 Serves = Literal["reads", "writes", "operations", "transactions", "requests", "messages", "data", "scanned", "units"]
 Each = Literal["vcpu", "primary", "node", "shard", "partition", "queue", "stream", "process", "cluster", "other"]

@@ -6,6 +6,7 @@ import re
 from functools import cache
 
 from archlint.knowledge.parsing import rows_of
+lazy from archlint.knowledge.planning.regions import provider_at
 
 _CITIES = {
     "af-south-1": "africa-south1 southafricanorth",
@@ -62,8 +63,6 @@ def region_of(place: str) -> str:
 
 def zones_in(region: str) -> list[str]:
     """Return the names of up to three zones of a region, as its provider writes them."""
-    from archlint.knowledge.planning.regions import provider_at
-
     if provider_at(region) == "azure":
         return [f"{region}-{zone}" for zone in ("1" if region in _WITHOUT_ZONES else "123")]
     separator = "-" if provider_at(region) == "gcp" else ""

@@ -7,13 +7,11 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.knowledge.planning.capacity import Capacity
-    from archlint.knowledge.planning.price import Price
+lazy from archlint.knowledge.planning.capacity import Capacity
+lazy from archlint.knowledge.planning.price import Price
 
 End = Literal["low", "usual", "high"]
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from functools import cache
 
-from archlint.knowledge.parsing import rows_of
 from archlint.common.records import dataclass
+from archlint.knowledge.parsing import rows_of
 
 _SHORTEST_QUOTE = 16
 """A part of an error text identifies it from this length on. A code such as 502 does too."""

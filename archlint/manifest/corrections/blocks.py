@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.common.records import dataclass, replace
 from archlint.manifest.corrections.meanings import (
     FieldMeaning,
     KeyInContext,
@@ -13,7 +14,6 @@ from archlint.manifest.corrections.meanings import (
 )
 from archlint.manifest.corrections.values import guess
 from archlint.manifest.text.problems import Path
-from archlint.common.records import dataclass, replace
 
 _KEYS_OF_WORD = ("name", "to", "topic", "queue", "target", "type", "mode", "field")
 _KEYS_OF_NUMBER = ("default", "value", "size", "count", "duration", "time", "total", "max", "limit")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import deque
 from typing import Any
 
+from archlint.common.records import dataclass, replace
 from archlint.manifest import wording
 from archlint.manifest.corrections import messages
 from archlint.manifest.corrections.blocks import TranslatedBlock, read_block
@@ -30,7 +31,6 @@ from archlint.manifest.text.problems import Correction, Path, Problem
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.manifest.text.writing import flow
-from archlint.common.records import dataclass, replace
 
 MAX_SUGGESTIONS = 200
 """The most problems of a file that get a Fix. Nobody corrects more at once, and 50,000 would take minutes."""

@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
+from archlint.common.phrases import listed
+from archlint.common.records import dataclass, replace
 from archlint.manifest.corrections.tree import CorrectedTree
 from archlint.manifest.text.literals import as_typed, literals_below
 from archlint.manifest.text.problems import Correction, Path, Problem
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.text.writing import as_json, flow
-from archlint.common.phrases import listed
-from archlint.common.records import dataclass, replace
 
 _LONGEST_LINE = 400
 _JSON = re.compile(r'\s*\{\s*"')

@@ -7,6 +7,8 @@ from collections.abc import Iterator
 from functools import cache
 from itertools import chain
 
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass, replace
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.plans import Plans
 from archlint.knowledge.synonyms import Synonym, synonyms
@@ -16,8 +18,6 @@ from archlint.manifest.corrections.values import guess
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.spelling import is_plural_pair, letters, only_spelling
 from archlint.manifest.text.problems import Path
-from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass, replace
 
 _LONGEST_KEY = 60
 _STEM = 5

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import cache
 
+from archlint.common.phrases import listed
+from archlint.common.records import replace
 from archlint.manifest import units, wording
 from archlint.manifest.corrections.examples import example
 from archlint.manifest.corrections.meanings import FieldMeaning, KeyInContext, meaning_of_key, similar_fields
@@ -21,8 +23,6 @@ from archlint.manifest.text.problems import Path, Problem, UnitAdvice
 from archlint.manifest.text.writing import flow
 from archlint.manifest.units import UnitError
 from archlint.manifest.wording import plain
-from archlint.common.phrases import listed
-from archlint.common.records import replace
 
 VERSION = 1
 """The version of the language that this release reads."""

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from archlint.common.time_units import DAY
 from archlint.manifest.grammar import ALIASES, DURATIONS, GRAMMARS, PERIODS, Dimension, decimal
 from archlint.manifest.text.typos import without_comma
 from archlint.manifest.units import meant_unit
-from archlint.common.time_units import DAY
 
 _NUMBER_AND_UNIT = re.compile(r"(?<![A-Za-z0-9.])([0-9][0-9,]*(?:\.[0-9]+)?) *([^0-9]*)")
 _RANGE = re.compile(r"([0-9.]+[A-Za-z]*) *(?:-|to) *([0-9].*)")

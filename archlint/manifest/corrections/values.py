@@ -6,6 +6,7 @@ import math
 import re
 from collections.abc import Iterator
 
+from archlint.common.records import dataclass, replace
 from archlint.manifest.corrections import quantities
 from archlint.manifest.corrections.examples import needed_keys
 from archlint.manifest.corrections.slots import SchemaNode
@@ -13,7 +14,6 @@ from archlint.manifest.fields import Text
 from archlint.manifest.grammar import Dimension, decimal
 from archlint.manifest.spelling import letters, only_spelling, respelt_quantity
 from archlint.manifest.text.credentials import holds_credentials
-from archlint.common.records import dataclass, replace
 
 _YES = ("true", "yes", "on", "enabled")
 _NO = ("false", "no", "off", "disabled")

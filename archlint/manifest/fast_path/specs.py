@@ -17,6 +17,7 @@ from archlint.manifest.absent import NONE
 from archlint.manifest.fast_path.compiled import MODELS, TYPES
 from archlint.manifest.readings import chooser
 from archlint.manifest.units import parse_quantity
+lazy from archlint.manifest.text.credentials import without_credentials
 
 _SEPARATORS = frozenset("\x1c\x1d\x1e\x1f")
 """Characters that are white space in Python, but not in the patterns of the models."""
@@ -147,8 +148,6 @@ def _names_places(model: str, key: str) -> bool:
 
 def _read_without_secrets(read: Reader, stated: Any) -> Any:
     """Read a value and redact its credentials, so that no command can print them."""
-    from archlint.manifest.text.credentials import without_credentials
-
     value = read(stated)
     if type(value) is list:
         return [without_credentials(item) if type(item) is str else item for item in value]

@@ -8,6 +8,7 @@ from types import GenericAlias, MappingProxyType
 from typing import Any, Literal
 
 from archlint.common.records import NamedTuple
+lazy from archlint.manifest.fields import Name
 
 Shape = Literal["one", "named", "list"]
 
@@ -78,7 +79,5 @@ def load(key: str) -> Any:
     if section.shape == "list":
         return GenericAlias(list, model)
     if section.shape == "named":
-        from archlint.manifest.fields import Name
-
         return GenericAlias(dict, (Name, model))
     return model

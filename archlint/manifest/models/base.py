@@ -8,8 +8,8 @@ from typing import Any, ClassVar
 from pydantic import BaseModel, ConfigDict, Field, GetCoreSchemaHandler
 from pydantic_core import CoreSchema
 
-from archlint.manifest.fields import Date, Name
 from archlint.common.records import dataclass
+from archlint.manifest.fields import Date, Name
 
 
 @dataclass(frozen=True, slots=True)

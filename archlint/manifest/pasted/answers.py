@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
+from archlint.common.records import dataclass, replace
 from archlint.manifest.fast_path.plans import plan_at
 from archlint.manifest.fast_path.specs import can_read
 from archlint.manifest.field_paths import FieldPathError, format_route, parse_route
@@ -20,7 +21,8 @@ from archlint.manifest.text.short_forms import COMPONENTS, long_form_at
 from archlint.manifest.text.tree import ABSENT, leaves, value_at
 from archlint.manifest.text.writing import flow
 from archlint.manifest.validation import validate
-from archlint.common.records import dataclass, replace
+lazy from archlint.manifest.citations import cited_values
+lazy from archlint.manifest.diagnosis import diagnose
 
 Join = Callable[[Document], Document]
 """Returns a valid live manifest merged with its deployment files. May raise RejectionError."""
@@ -161,8 +163,6 @@ def _added(path: Path, value: Any, manifest: Document, joined: Document) -> tupl
 
 def _with_cited_number(path: Path, value: Any, manifest: Document, joined: Document) -> tuple[Document, Path] | None:
     """Return what `_added` does if the value replaces a number that is read from code, and otherwise None."""
-    from archlint.manifest.citations import cited_values
-
     if not str(value)[:1].isdigit() or not str(value_at(joined.data, path))[:1].isdigit():
         return None
     tree, written_path = with_answer(manifest.data, joined.data, path, value, overwrites=True)
@@ -190,8 +190,6 @@ def _without_siblings(tree: Any, path: Path, depth: int) -> Any:
 
 def _respelt(value: Any, path: Path, answered: Document) -> Any:
     """Return the value with the corrections that `--fix` makes anywhere, such as `2s` for `2 seconds`."""
-    from archlint.manifest.diagnosis import diagnose
-
     corrected = value_at(diagnose(answered).tree.data, path)
     # A correction may move a value to another field, where the answer would lose it.
     is_whole = corrected is not ABSENT and len(list(leaves((), corrected))) == len(list(leaves((), value)))

@@ -6,6 +6,8 @@ import re
 from collections.abc import Iterator
 from itertools import dropwhile
 
+from archlint.common.notes import Note
+from archlint.common.records import replace
 from archlint.manifest.field_paths import FieldPathError, parse_route
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.pasted.scanning import PastedLine, blanked, can_start_paste, scan
@@ -15,8 +17,7 @@ from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
 from archlint.manifest.validation import validate
-from archlint.common.notes import Note
-from archlint.common.records import replace
+lazy from archlint.manifest import shapes
 
 
 def find_pasted(document: Document) -> list[PastedLine]:
@@ -130,8 +131,6 @@ def _continues_top_level_value(part: PastedLine, document: Document) -> bool:
 
 def _is_manifest_entry(part: PastedLine, path: Path, document: Document) -> bool:
     """Return whether a non-answer line, which YAML reads as the entry at `path`, belongs to the manifest."""
-    from archlint.manifest import shapes
-
     if len(path) <= 1:
         return part.text.startswith(("{", '"'))  # at the top level, only JSON syntax counts
 
@@ -152,8 +151,6 @@ def _is_manifest_entry(part: PastedLine, path: Path, document: Document) -> bool
 
 def _is_manifest_key(part: PastedLine, path: Path, document: Document) -> bool:
     """Return whether an apparent answer is really a manifest key with dots, such as the topic `jobs.created`."""
-    from archlint.manifest import shapes
-
     parent_has_fixed_keys = len(path) == 1 or shapes.model_at(path[:-1])
     if parent_has_fixed_keys:
         return bool(shapes.at(path))  # only if the schema has this key
@@ -182,6 +179,4 @@ def _leads_to_field(part: PastedLine, document: Document) -> bool:
         return False
     if isinstance(value_at(document.data, names[:2]), dict):
         return True
-    from archlint.manifest import shapes  # slow to import
-
     return bool(shapes.at(names[:depth]))

@@ -8,10 +8,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
+from archlint.common.records import dataclass, replace
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.pasted.spaces import SPACES, with_plain_spaces
 from archlint.manifest.spelling import only_spelling
-from archlint.common.records import dataclass, replace
+lazy from archlint.manifest.pasted.wrapping import valid_readings
 
 _LINE = re.compile(rf"[^\s{SPACES}][^\r\n]*")
 _BREAK = re.compile(r"\r\n|\r|\n")
@@ -271,8 +272,6 @@ def _continued(part: PastedLine, gap: str, line: PastedLine) -> PastedLine | Non
 
 def _continues_value(answer: PastedLine, gap: str, line: PastedLine, longer_value: str) -> bool:
     """Return whether the line is more of the answer's value. `longer_value` is the value with the line added."""
-    from archlint.manifest.pasted.wrapping import valid_readings
-
     is_deeper = line.column > answer.column
     is_next_line = len(_BREAK.findall(gap)) == 1
     is_prose = line.column <= _TEXT_INDENT and _is_prose(line)

@@ -18,6 +18,8 @@ from yaml.events import (
     SequenceStartEvent,
 )
 
+from archlint.common.speedups.yaml_import import LOADER
+from archlint.common.yaml_scalars import CORE, Memo, tagged
 from archlint.manifest.text.expansion import (
     MAX_DEPTH,
     AliasCopy,
@@ -29,8 +31,8 @@ from archlint.manifest.text.expansion import (
 )
 from archlint.manifest.text.problems import On, Path, Place, Problem, Related
 from archlint.manifest.text.spans import OPEN, Nodes, SpanIndex
-from archlint.common.speedups.yaml_import import LOADER
-from archlint.common.yaml_scalars import CORE, Memo, tagged
+lazy from archlint.manifest.text.surrogates import PairReader
+lazy from archlint.manifest.text.syntax import syntax_problem
 
 MAX_EXPANDED: Final = 100_000
 """Nodes that aliases (those of `<<` too) may bring in. What is written out has no budget of its own: a plain
@@ -79,8 +81,6 @@ def _loader_for(text: str) -> Any:
     """Return a YAML parser for the text; a special one if the text may have escaped surrogate pairs."""
     if "\\ud" not in text and "\\uD" not in text:
         return LOADER(text)
-    from archlint.manifest.text.surrogates import PairReader
-
     return PairReader(text)
 
 
@@ -111,8 +111,6 @@ class ManifestTreeBuilder:
         try:
             self._build(_loader_for(self.text), root)
         except yaml.YAMLError as error:
-            from archlint.manifest.text.syntax import syntax_problem
-
             self.problems.append(syntax_problem(error, self.text))
             return None
         except _UnreadableError:

@@ -6,10 +6,10 @@ import re
 from bisect import bisect_right
 from collections.abc import Callable, Iterator
 
+from archlint.common.records import dataclass
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.spans import Lines, SpanIndex
-from archlint.common.records import dataclass
 
 MARK = "archlint:"
 

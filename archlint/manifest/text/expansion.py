@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from archlint.manifest.text.problems import Path
 from archlint.common.records import dataclass
+from archlint.manifest.text.problems import Path
 
 MAX_DEPTH = 64
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from archlint.common.yaml_scalars import resolve
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import value_at
 from archlint.manifest.text.writing import Literal
-from archlint.common.yaml_scalars import resolve
 
 
 def as_typed(value: Any, document: Document, sources: Iterable[Path]) -> Any:

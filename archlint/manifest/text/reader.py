@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from archlint.common.records import NamedTuple, dataclass, field, replace
 from archlint.manifest.text.building import ManifestTreeBuilder
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.problems import Path, Place, Problem
 from archlint.manifest.text.short_forms import spelled_out
 from archlint.manifest.text.spans import Nodes, SpanIndex
-from archlint.common.records import NamedTuple, dataclass, field, replace
-
-if TYPE_CHECKING:
-    from archlint.manifest.layers import Layers
+lazy from archlint.manifest.layers import Layers
 
 
 class OriginOverride(NamedTuple):

@@ -13,10 +13,10 @@ from bisect import bisect_left, bisect_right
 from itertools import accumulate
 from operator import itemgetter
 
-from archlint.manifest.text.problems import On, Path, Place
-from archlint.manifest.text.tree import NAMING
 from archlint.common.records import NamedTuple, dataclass, field
 from archlint.common.speedups.yaml_import import LOADER, yaml
+from archlint.manifest.text.problems import On, Path, Place
+from archlint.manifest.text.tree import NAMING
 
 OPEN = 2**31
 """The extent of a collection whose end has not been read."""

@@ -9,8 +9,8 @@ import re
 import tomllib
 from bisect import bisect_right
 
-from archlint.manifest.text.problems import Path, Place
 from archlint.common.records import dataclass
+from archlint.manifest.text.problems import Path, Place
 
 _BLANK = re.compile(r"(?:\s|#[^\n]*)*")
 _BETWEEN = re.compile(r"(?:\s|,|#[^\n]*)*")

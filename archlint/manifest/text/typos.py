@@ -10,9 +10,9 @@ import re
 import unicodedata
 from collections.abc import Iterable, Iterator
 
+from archlint.common.records import replace
 from archlint.manifest.text.problems import Place, Problem
 from archlint.manifest.text.tree import value_at
-from archlint.common.records import replace
 
 _INVISIBLE = re.compile("[\u00a0\u00ad\u1680\u2000-\u200f\u202a-\u202f\u205f-\u2069\u3000\ufeff]")
 _NUMBER_WITH_COMMA = re.compile(r"(?<![\w.,])[0-9][0-9.]{0,20}(?:,[0-9]{1,20}){1,8}[^\s,\[\]{}\"']{0,20}")

@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from archlint.production.parts import Origin
 from archlint.common.records import dataclass
+from archlint.production.parts import Origin
 
 
 @dataclass(frozen=True, slots=True)

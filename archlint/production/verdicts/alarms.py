@@ -7,10 +7,10 @@ from fnmatch import fnmatchcase
 from typing import Generic
 
 from archlint.analysis.operations.alarms import Flaw, failed_notification, missing_data, unreachable_threshold
+from archlint.common.records import dataclass
 from archlint.manifest.fast_path.specs import spec_of
 from archlint.production.monitoring import Alarm, Monitoring, R, Series
 from archlint.production.resources import Resource
-from archlint.common.records import dataclass
 
 _COMPOSITES = ("aws_cloudwatch_composite_alarm", "AWS::CloudWatch::CompositeAlarm")
 _RDS_EVENT_SUBSCRIPTIONS = ("aws_db_event_subscription", "AWS::RDS::EventSubscription")

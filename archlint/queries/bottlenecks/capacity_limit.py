@@ -11,11 +11,11 @@ from archlint.analysis.formulas.onset import WIDTH
 from archlint.analysis.limits.forecasts import Forecast
 from archlint.analysis.limits.growth import Growth, figures_date
 from archlint.analysis.usage.model import resource_title
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.subsumption import Place
 from archlint.manifest.field_paths import parse_route
 from archlint.queries.bottlenecks.probes import Multiple
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Call, Consume, Element
 
 MAX_MONTHS = 1200

@@ -9,10 +9,10 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.growing.open_ceilings import OpenCeiling, OpenCeilings
 from archlint.analysis.load.rates.known_load import assumed_load
 from archlint.analysis.load.rates.offered_load import Load
+from archlint.common.records import dataclass
 from archlint.engine.findings.places import route_of
 from archlint.engine.questions.thresholds import condition_of
 from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings
-from archlint.common.records import dataclass
 from archlint.system.elements import Component, Consume, stated
 
 _TYPICAL_VALUES = {"key": 0.5, "share": 1.0, "time": 0.1, "size": 2048.0, "rate": 10.0}

@@ -9,13 +9,13 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.rates.demand import RATE_LIMIT, HiddenLoad
 from archlint.analysis.values import Known
+from archlint.common.records import replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.subsumption import Place, elements_concerned, place_of
 from archlint.plugin import Finding, show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, finite
 from archlint.queries.bottlenecks.probes import JUST_ABOVE, FindingKey
 from archlint.queries.bottlenecks.sweep import Crossing, Sweep
-from archlint.common.records import replace
 from archlint.system.elements import Component
 
 RESOURCES: Mapping[str, str] = {

@@ -13,12 +13,12 @@ from archlint.analysis.formulas.onset import is_over
 from archlint.analysis.limits.connection_growth import Caller, Crowded, crowded, limit_or_default, opened_at_peak
 from archlint.analysis.limits.connections import connection_limit, peak_beyond_pools, pools_at
 from archlint.analysis.load.connections.callers import pooler_of
+from archlint.common.records import replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.outcomes import Raised
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder
 from archlint.queries.bottlenecks.probes import JUST_ABOVE, JUST_BELOW, Multiple, multiple_of
 from archlint.queries.bottlenecks.sweep import Sweep
-from archlint.common.records import replace
 from archlint.system.elements import Component, stated
 
 POOL_MEASURES = ("connections", "connections_per_node", "client_connections", "client_connections_per_node")

@@ -10,12 +10,12 @@ from archlint.analysis.availability.losses import domains_in_use
 from archlint.analysis.cascades.cascade import Cascade, Loss, cascade, uses_in
 from archlint.analysis.cascades.contention import Contention
 from archlint.analysis.cascades.limits import Use
+from archlint.common.records import dataclass, replace
 from archlint.plugin import show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, finite
 from archlint.queries.bottlenecks.of_checks import RESOURCES
 from archlint.queries.bottlenecks.probes import multiple_of
 from archlint.queries.bottlenecks.sweep import Sweep
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component
 
 

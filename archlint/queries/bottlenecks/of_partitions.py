@@ -14,13 +14,13 @@ from archlint.analysis.limits.key_ceilings import unit_uses
 from archlint.analysis.load.partitions.hot_keys import hot_key
 from archlint.analysis.usage.consumers import as_hot_partition, consumer_usage, has_hot_key
 from archlint.analysis.usage.survivors import LARGEST_ZONE
+from archlint.common.records import replace
 from archlint.engine.running.subsumption import place_of
 from archlint.plugin import show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, keep_first
 from archlint.queries.bottlenecks.of_checks import crossing_limit
 from archlint.queries.bottlenecks.probes import JUST_ABOVE, Multiple, exposure, multiple_of
 from archlint.queries.bottlenecks.sweep import Crossing, Sweep
-from archlint.common.records import replace
 from archlint.system.elements import Cache, Component, Consume, Datastore, Topic, given
 
 _RESOURCES = {"LAW080": "hot partition", "LIM004": "partition rate"}

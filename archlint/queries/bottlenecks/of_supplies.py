@@ -14,13 +14,13 @@ from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.survivors import Scenario, survivors
 from archlint.analysis.values import Known
 from archlint.checks.fixes.replica_counts import replica_count_field
+from archlint.common.records import replace
 from archlint.engine.running.outcomes import Raised
 from archlint.engine.running.subsumption import place_of
 from archlint.plugin import show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, finite, keep_first
 from archlint.queries.bottlenecks.probes import JUST_ABOVE, JUST_BELOW, FindingKey, Multiple, Probe, multiple_of
 from archlint.queries.bottlenecks.sweep import Sweep
-from archlint.common.records import replace
 from archlint.system.elements import Component, Consume, Service
 
 CODES: Mapping[str, str] = {

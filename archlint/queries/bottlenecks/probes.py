@@ -8,13 +8,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.onset import WIDTH, Use, is_over, onset
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
+from archlint.common.records import dataclass
 from archlint.engine.findings.results import Fault
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.partial_loads import reruns_on_hidden_load, reruns_on_known_load
 from archlint.engine.running.subsumption import Place, place_of
 from archlint.engine.running.visiting import SubjectGroups, Visit
 from archlint.plugin import ERROR, Check, Options
-from archlint.common.records import dataclass
 from archlint.system.elements import Element
 
 WARN_BEFORE_LIMIT = frozenset({"LAW025", "LAW032", "LAW040", "LAW130"})

@@ -18,6 +18,7 @@ from archlint.analysis.growing.drivers import drivers_of, replica_steps, utilisa
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.analysis.load.rates.demand import DemandedLoad, HiddenLoad
 from archlint.analysis.load.rates.known_load import with_defaults
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.results import Fault
 from archlint.engine.loading import analysis_registry
 from archlint.engine.request import Request, settings_finder
@@ -39,7 +40,6 @@ from archlint.queries.bottlenecks.probes import (
     multiple_of,
     overloads,
 )
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Element, System, stated
 
 T = TypeVar("T")

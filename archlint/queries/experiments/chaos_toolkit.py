@@ -14,13 +14,13 @@ from urllib.parse import quote
 
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.technology import catalogue_of
+from archlint.common.records import NamedTuple, replace
 from archlint.knowledge.technology import Command
 from archlint.queries.commands import Commands, fails_over_elsewhere
 from archlint.queries.experiments import watching
 from archlint.queries.obligations.answer import ObligationRow
 from archlint.queries.obligations.limits import PassCriteria
 from archlint.queries.obligations.model import Obligation
-from archlint.common.records import NamedTuple, replace
 from archlint.system.elements import Service, stated
 
 Activity = dict[str, Any]

@@ -10,12 +10,12 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
+from archlint.common.records import NamedTuple
 from archlint.plugin import show
 from archlint.queries.experiments.k6 import RAMP
 from archlint.queries.experiments.results import ExperimentResult, ExperimentRun, as_dict
 from archlint.queries.obligations.answer import ObligationRow
 from archlint.queries.obligations.limits import LOAD_SECONDS, PassCriteria, latency_text
-from archlint.common.records import NamedTuple
 
 LOAD_TEST = "verification.load_test.proven"
 FEWEST_MISSES = 5

@@ -7,10 +7,10 @@ import json
 from collections.abc import Sequence
 from typing import Any, NoReturn
 
+from archlint.common.records import dataclass
 from archlint.files.errors import UsageError
 from archlint.queries.experiments.chaos_toolkit import find_weakening
 from archlint.queries.obligations.answer import ObligationRow
-from archlint.common.records import dataclass
 
 RERUN_ADVICE = "regenerate the experiments in a new folder with --write DIR and rerun from there"
 

@@ -10,13 +10,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.platforms import platform_has, platform_of
 from archlint.analysis.requests.slo_scope import USUAL_WINDOW
+from archlint.common.records import dataclass
+from archlint.common.time_units import HOUR
 from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.plugin import show
 from archlint.queries.monitoring.objectives import Objective, distinct_names, duration, objectives_of
 from archlint.queries.monitoring.series import Series, first_of, zero_if_only_probes
-from archlint.common.records import dataclass
 from archlint.system.elements import Component, Flow, stated
-from archlint.common.time_units import HOUR
 
 SHORTEST = 300.0
 """The window of the recorded rates; all longer ones are their sums."""

@@ -9,12 +9,12 @@ from functools import cached_property
 
 from archlint.analysis.memo import once
 from archlint.analysis.technology import running, runs, server_of
+from archlint.common.records import dataclass, replace
 from archlint.knowledge.metrics.figures import Exporter, field_metric_rules
 from archlint.knowledge.metrics.mapping import PER_SECOND, Convention, MetricMapping
 from archlint.queries.deployed_names import imported_names
 from archlint.queries.monitoring import buckets
 from archlint.queries.monitoring.promql import MATCHER, STRING, escape_for_string, negate, with_matchers
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Cache, Component, Datastore, Flow, Service, System, Topic, stated
 
 _TOKEN = re.compile(rf"{STRING}|[A-Za-z_:][\w:]*+|\}}")

@@ -7,8 +7,8 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.requests.objectives import limits_of
 from archlint.analysis.technology import known_technology, server_of
-from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.common.phrases import listed
+from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.queries.monitoring.series import Series
 from archlint.system.elements import Broker, Cache, Datastore, Flow, Network, Service, stated
 

@@ -6,9 +6,9 @@ import datetime
 from collections import Counter
 from collections.abc import Iterable, Sequence
 
+from archlint.common.records import dataclass
 from archlint.engine.findings.places import locate
 from archlint.queries.obligations.model import Obligation, State
-from archlint.common.records import dataclass
 
 ORDER = {state: position for position, state in enumerate(State)}
 

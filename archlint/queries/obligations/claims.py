@@ -21,8 +21,9 @@ from archlint.analysis.operations.platforms import offers
 from archlint.analysis.replication.failover import provider_fails_over
 from archlint.analysis.requests.slo_scope import flows_of_load_test
 from archlint.analysis.technology import is_home_made
-from archlint.engine.findings.priority import reach
 from archlint.common.phrases import listed_names
+from archlint.common.records import replace
+from archlint.engine.findings.priority import reach
 from archlint.plugin import show
 from archlint.queries.commands import fails_over_elsewhere
 from archlint.queries.obligations.blocks import block_claims
@@ -35,7 +36,6 @@ from archlint.queries.obligations.losses import loss_claims, with_recovery_times
 from archlint.queries.obligations.methods import can_lose_its_primary, failover_command, lose_primary, restore_backup
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates
 from archlint.queries.obligations.safeguards import safeguard_claims
-from archlint.common.records import replace
 from archlint.system.elements import (
     NONE,
     Cache,

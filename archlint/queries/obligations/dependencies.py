@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import Evidence, latest, of_control, of_protection, of_rehearsals
+from archlint.common.records import replace
 from archlint.engine.findings.priority import reach
 from archlint.plugin import show
 from archlint.queries.obligations.criteria import caller_condition
 from archlint.queries.obligations.limits import PassCriteria, latency_text
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates
-from archlint.common.records import replace
 from archlint.system.elements import (
     NONE,
     Call,

@@ -5,8 +5,8 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterable, Iterator
 
-from archlint.queries.obligations.model import Obligation
 from archlint.common.records import replace
+from archlint.queries.obligations.model import Obligation
 from archlint.system.elements import Flow
 
 

@@ -6,10 +6,10 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.values import Unknown
 from archlint.checks.capabilities.breaches import Breach, Hop, Satisfied
 from archlint.checks.capabilities.verdicts import State, Verdict, verdicts
+from archlint.common.records import NamedTuple
 from archlint.engine.findings.places import locate
 from archlint.engine.reporting.precautions import precautions_of
 from archlint.fix import as_fix, join_alternatives, with_cautions
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Call, Component, Consume, Element, Publish, given
 
 STATES: tuple[State, ...] = ("broken", "not known", "holds")

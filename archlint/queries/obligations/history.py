@@ -9,13 +9,13 @@ from pathlib import Path
 from typing import Any
 
 from archlint.analysis.requests.graph import RequestGraph
+from archlint.common.records import replace
 from archlint.files.errors import UsageError
 from archlint.files.git import repository_around
 from archlint.manifest.field_paths import FieldPathError, field_keys, format_route, parse_route, resolve
 from archlint.manifest.loading import load
 from archlint.manifest.text.tree import value_at
 from archlint.queries.obligations.model import Obligation
-from archlint.common.records import replace
 from archlint.system.elements import Element, Flow, stated
 
 COMMITS = 200

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 
 from archlint.analysis.requests.objectives import limits_of
 from archlint.analysis.requests.slo_scope import SloScope
-from archlint.plugin import show
 from archlint.common.records import dataclass
+from archlint.plugin import show
 from archlint.system.elements import Flow
 
 LOAD_SECONDS = 7200

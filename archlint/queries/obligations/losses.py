@@ -20,13 +20,13 @@ from archlint.analysis.replication.rotation import balancers_of
 from archlint.analysis.usage.survivors import guests_of
 from archlint.analysis.values import Known
 from archlint.common.phrases import listed_names
+from archlint.common.records import replace
 from archlint.plugin import show
 from archlint.queries.obligations.criteria import flow_condition, recovery
 from archlint.queries.obligations.failing import can_follow_cascades, losses_of
 from archlint.queries.obligations.limits import PassCriteria
 from archlint.queries.obligations.methods import stop_instance
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates
-from archlint.common.records import replace
 from archlint.system.elements import NONE, Component, Flow, Service, System, Topic, stated
 
 MAX_NAMES = 3

@@ -7,10 +7,10 @@ from collections.abc import Mapping
 from enum import Enum
 
 from archlint.analysis.evidence import Evidence, experiment_name, latest, of_experiment
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.priority import priority
 from archlint.manifest.field_paths import key_route
 from archlint.queries.obligations.limits import PassCriteria
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Element
 
 

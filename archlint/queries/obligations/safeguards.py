@@ -10,13 +10,13 @@ from archlint.analysis.cascades.zone_capacity import growth_time
 from archlint.analysis.evidence import latest, of_control, of_rehearsals
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.values import Known
+from archlint.common.records import replace
 from archlint.engine.findings.priority import reach
 from archlint.manifest.field_paths import field_keys, key_route
 from archlint.plugin import show
 from archlint.queries.obligations.criteria import user_condition
 from archlint.queries.obligations.methods import interrupt
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates
-from archlint.common.records import replace
 from archlint.system.elements import (
     NONE,
     Cache,

@@ -10,12 +10,12 @@ from archlint.analysis.operations.platforms import offers, platform_has
 from archlint.analysis.orchestration import is_platform
 from archlint.analysis.technology import known_technology
 from archlint.analysis.unhandled_messages import Unhandled
+from archlint.common.records import dataclass, replace
 from archlint.plugin import show
 from archlint.queries.commands import Commands
 from archlint.queries.recovery.data import data_steps, must_keep_data
 from archlint.queries.recovery.failover import failover_steps, lost_controller_steps, prefers_failover
 from archlint.queries.recovery.step import LOGS, NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Job, Network, Service, stated
 
 REMOVE_INSTANCES = RecoveryStep(

@@ -9,10 +9,10 @@ from archlint.analysis.operations.derived_data import has_a_source
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.replication.recovery import restore_time
 from archlint.common.phrases import listed_names
+from archlint.common.records import replace
 from archlint.plugin import show
 from archlint.queries.commands import Commands
 from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
-from archlint.common.records import replace
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, stated
 
 _BACK_TO_OLD_COPY = "switch back to the old copy (don't delete it)"

@@ -17,11 +17,11 @@ from archlint.analysis.requests.standbys import failover_controllers, failover_t
 from archlint.analysis.technology import does, key_in_version_of, known_technology, running, runs
 from archlint.analysis.values import Known
 from archlint.common.phrases import listed_names
+from archlint.common.records import replace
 from archlint.plugin import show
 from archlint.queries.commands import Commands, fails_over_elsewhere
 from archlint.queries.recovery.failover_cost import cost_of_takeover, known_lost_writes
 from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
-from archlint.common.records import replace
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, Network, Service, stated, works
 
 _NEWEST_STANDBY = "the most up-to-date standby"

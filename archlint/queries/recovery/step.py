@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from archlint.common.records import dataclass, replace
 from archlint.knowledge.technology import StepName
 from archlint.queries.commands import Commands
-from archlint.common.records import dataclass, replace
 
 NO_COST = "none"
 NOT_NEEDED = "not needed"

@@ -9,8 +9,8 @@ from archlint.analysis.availability.recovery_cycles import needed_to_start
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.primitives.cold_caches import cold_reads
 from archlint.analysis.replication.failover import is_automatic
-from archlint.knowledge.technology import Technology
 from archlint.common.phrases import listed_names
+from archlint.knowledge.technology import Technology
 from archlint.plugin import show
 from archlint.queries.runbook.model import RunbookLine
 from archlint.system.elements import Cache, Component, External, Job, Service, stated

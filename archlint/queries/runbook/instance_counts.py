@@ -16,10 +16,10 @@ from archlint.analysis.usage.consumers import consumers_needed, replicas_that_re
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.resources import usages
 from archlint.analysis.values import Known
+from archlint.common.records import NamedTuple, replace
 from archlint.engine.findings.results import ReportedFinding
 from archlint.manifest.field_paths import format_route
 from archlint.plugin import show
-from archlint.common.records import NamedTuple, replace
 from archlint.system.elements import Component, Consume, stated
 
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.queries.recovery.step import RecoveryStep
 from archlint.common.records import dataclass
+from archlint.queries.recovery.step import RecoveryStep
 
 
 @dataclass(frozen=True, slots=True)

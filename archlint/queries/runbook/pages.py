@@ -11,6 +11,7 @@ from archlint.analysis.limits.growth import WITH_LOAD
 from archlint.analysis.technology import catalogue_of, known_technology, running
 from archlint.analysis.usage.resources import share_used
 from archlint.analysis.values import Known
+from archlint.common.records import replace
 from archlint.engine.request import Request
 from archlint.knowledge.measures import MEASURES
 from archlint.knowledge.metrics.mapping import MetricMapping
@@ -38,7 +39,6 @@ from archlint.queries.runbook.scaling import Scaling, scaling_advice
 from archlint.queries.runbook.signals import diagnostic_queries
 from archlint.queries.runbook.steps import steps
 from archlint.queries.trials import advice_trials
-from archlint.common.records import replace
 from archlint.system.elements import Cache, Call, Client, Component, Datastore, Topic, given, stated
 
 WORK = 200 * 200

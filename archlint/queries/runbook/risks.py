@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from archlint.common.records import replace
 from archlint.engine.findings.results import ReportedFinding
 from archlint.queries.graph import part_of
 from archlint.queries.recovery.objections import objection_to
 from archlint.queries.runbook.model import RunbookLine, RunbookPage
 from archlint.queries.trials import outage_findings
-from archlint.common.records import replace
 
 RISKS = 3
 

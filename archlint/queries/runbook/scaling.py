@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import fewest
 from archlint.analysis.values import Known
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.request import Request
 from archlint.engine.trials import Trials
@@ -23,7 +24,6 @@ from archlint.queries.runbook.instance_counts import (
     with_conflict,
 )
 from archlint.queries.trials import advice_trials, outage_findings
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Service, stated
 
 RUNS = 24

@@ -14,13 +14,13 @@ from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import runs
 from archlint.analysis.values import Known
-from archlint.knowledge.technology import Signal, Technology
 from archlint.common.phrases import listed
+from archlint.common.records import replace
+from archlint.knowledge.technology import Signal, Technology
 from archlint.plugin import show
 from archlint.queries.monitoring.series import Requests, Series, first_of, zero_if_only_probes
 from archlint.queries.runbook.model import DiagnosticQuery
 from archlint.queries.runbook.titles import TITLES
-from archlint.common.records import replace
 from archlint.system.elements import Broker, Component, Consume, Element, Flow, Job, Service, given, stated
 
 MAX_DIAGNOSTICS = 3

@@ -8,12 +8,12 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import fewest
 from archlint.analysis.orchestration import is_called
 from archlint.analysis.values import Known
+from archlint.common.records import replace
 from archlint.queries.commands import Commands
 from archlint.queries.impact import Impact
 from archlint.queries.recovery.component import pause_steps, recovery_of, switch_steps
 from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
 from archlint.queries.runbook.scaling import Scaling
-from archlint.common.records import replace
 from archlint.system.elements import NONE, Component, stated
 
 _RATE_LIMIT = RecoveryStep(

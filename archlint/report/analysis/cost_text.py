@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.usage.model import resource_title
-from archlint.manifest.field_paths import route_below, split_route
 from archlint.common.phrases import counted, listed, listed_names
+from archlint.manifest.field_paths import route_below, split_route
 from archlint.queries.cost import OTHERS, ComponentPrice, Cost, FlowPrice, PricedRegion, SystemPrice
 from archlint.report import RenderOptions
 from archlint.report.analysis.layout import (

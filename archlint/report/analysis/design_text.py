@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from archlint.common.phrases import counted, listed, listed_fields
 from archlint.design.hot_keys import BusiestKey
 from archlint.design.practices import ToBuild
 from archlint.design.quantities import (
@@ -17,7 +18,6 @@ from archlint.design.quantities import (
 from archlint.design.result import Design, Proposal
 from archlint.design.storage import OPERATOR_COST
 from archlint.design.validation import RequirementVerdict
-from archlint.common.phrases import counted, listed, listed_fields
 from archlint.report import RenderOptions
 from archlint.report.analysis.availability import chance_text
 from archlint.report.analysis.layout import screen

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 
 from archlint.analysis.formulas.utilisation import BUSY
 from archlint.analysis.limits.forecasts import Forecast
-from archlint.manifest.field_paths import item_route, route_below, split_route
 from archlint.common.phrases import listed, listed_fields, listed_names, upper_first
+from archlint.manifest.field_paths import item_route, route_below, split_route
 from archlint.plugin import show
 from archlint.queries.assumed_loads import assumes_line
 from archlint.queries.bottlenecks import CapacityLimit

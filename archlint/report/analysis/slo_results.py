@@ -6,10 +6,11 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.common.phrases import listed, listed_fields
+from archlint.common.records import dataclass
+from archlint.common.time_units import THIRTY_DAYS
 from archlint.plugin import show
 from archlint.queries.latency import Latency
 from archlint.queries.slo import FlowSloResult
-from archlint.common.records import dataclass
 from archlint.report.analysis.availability import (
     DEFAULT_TARGET,
     RoundedAvailability,
@@ -20,7 +21,6 @@ from archlint.report.analysis.availability import (
 )
 from archlint.report.analysis.table import Cell
 from archlint.report.analysis.words import rough_time
-from archlint.common.time_units import THIRTY_DAYS
 
 MISSED = Cell("Missed", "error")
 UNCERTAIN = Cell("Uncertain", "warning")

@@ -12,8 +12,8 @@ from collections.abc import Iterator, Sequence
 
 from archlint.analysis.formulas.graph import Graph as Calls
 from archlint.analysis.formulas.graph import reachable
-from archlint.queries.graph import GROUP_TITLES, Graph, GraphNode
 from archlint.common.records import replace
+from archlint.queries.graph import GROUP_TITLES, Graph, GraphNode
 
 OTHERS = "others"
 MIN_MEMBERS, MAX_MEMBERS = 10, 30

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.common.phrases import counted
+from archlint.common.records import dataclass
 from archlint.plugin import show
 from archlint.queries.graph import Graph, GraphNode
-from archlint.common.records import dataclass
 from archlint.report.diagram.legend import AT_MAX_REPLICAS
 from archlint.report.diagram.levels import Size
 from archlint.report.diagram.places import kind_and_place

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.queries.graph import Line
 from archlint.common.records import dataclass
+from archlint.queries.graph import Line
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,8 +6,8 @@ import math
 from collections.abc import Iterator, Mapping, Sequence
 
 from archlint.common.phrases import counted
-from archlint.queries.graph import GraphNode, Line
 from archlint.common.records import dataclass
+from archlint.queries.graph import GraphNode, Line
 from archlint.report.diagram.components import usage_text
 from archlint.report.diagram.levels import Size
 from archlint.report.diagram.lines import VERBS, styles_of

@@ -6,13 +6,13 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
+from archlint.common.phrases import counted
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.suppression.baseline import Baseline, Entry
 from archlint.engine.suppression.baseline_file import row_of
 from archlint.engine.suppression.baseline_update import BaselineComparison, Update
 from archlint.engine.suppression.stale_entries import UncheckedPart
 from archlint.files.shell import shell_words
-from archlint.common.phrases import counted
 from archlint.report.findings.folding import place_of
 from archlint.report.findings.json_report import json_number
 from archlint.report.style import visible

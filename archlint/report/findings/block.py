@@ -3,19 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
-from archlint.manifest.text.problems import Place
 from archlint.common.phrases import with_full_stop
+from archlint.manifest.text.problems import Place
 from archlint.report.findings.excerpt import Sources, excerpt, extend_to_value
 from archlint.report.findings.folding import advice_mark, changed_values, place_of
 from archlint.report.findings.one_line_findings import repeat_lines
 from archlint.report.style import paint, visible, wrapped
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.report import RenderOptions
-    from archlint.report.findings.fix_choices import Choice
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.report import RenderOptions
+lazy from archlint.report.findings.fix_choices import CHOOSE_ONE, Choice, choices_of, shared_advice
+lazy from archlint.report.findings.notes import grounds
 
 INDENT = "  "
 _UNPROVEN_SHOWN = 20
@@ -38,9 +36,6 @@ def finding_lines(finding: ReportedFinding, sources: Sources, options: RenderOpt
 
 def advice_lines(finding: ReportedFinding, options: RenderOptions, indent: str = INDENT) -> Iterator[str]:
     """Yield the fix, how to suppress the finding, and what the finding is based on."""
-    from archlint.report.findings.fix_choices import choices_of, shared_advice
-    from archlint.report.findings.notes import grounds
-
     yield from _fix_lines(choices_of(finding), options, indent)
     for text in filter(None, (shared_advice(finding), finding.how_to_accept)):
         yield from paragraph(text, options, "help", indent)
@@ -57,8 +52,6 @@ def _fix_lines(choices: Sequence[Choice], options: RenderOptions, indent: str) -
     """Yield a single choice on the `Fix:` line, or several as a list. Each caution starts a line below its choice."""
     marker = "Fix:"
     if len(choices) > 1:
-        from archlint.report.findings.fix_choices import CHOOSE_ONE
-
         yield from paragraph(CHOOSE_ONE, options, "help", indent)
         marker = "-"
         indent = indent + INDENT

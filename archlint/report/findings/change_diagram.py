@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.common.records import NamedTuple
 from archlint.report.diagram.text_formats import mermaid_box
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.listed_edits import ListedEdit
+lazy from archlint.engine.findings.listed_edits import ListedEdit
 
 MOST_BOXES = 12
 _MOST_NAME_LENGTH = 60

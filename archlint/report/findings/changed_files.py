@@ -4,13 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import chain, zip_longest
-from typing import TYPE_CHECKING
 
 from archlint.common.phrases import as_sentence, first_few
 from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import FileVerdict, Report
+lazy from archlint.engine.findings.results import FileVerdict, Report
 
 _FILES_NAMED = 5
 _PARTS_NAMED = 5

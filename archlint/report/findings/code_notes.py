@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.common.phrases import as_sentence, counted, first_few, listed
 from archlint.production.blind_spots import how_to_paste
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.code_notes import CodeNote, OriginAudit, WatchedValue
-    from archlint.engine.findings.results import Report
+lazy from archlint.engine.findings.code_notes import CodeNote, OriginAudit, WatchedValue
+lazy from archlint.engine.findings.results import Report
 
 _STALE_NAMED = 3
 _NEW_WORK_SHOWN = 10

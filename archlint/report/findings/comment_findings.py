@@ -3,19 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
-from archlint.engine.findings.grouping import kind_of_fix
 from archlint.common.phrases import counted, listed, with_full_stop
+from archlint.engine.findings.grouping import kind_of_fix
 from archlint.report.findings.comment_text import Writer, bullets, code_of, cut, first_that_fit, size_of
 from archlint.report.findings.fix_choices import CHOOSE_ONE, choices_of, shared_advice
-from archlint.report.findings.folding import fold_repeats, subjects_by_place
+from archlint.report.findings.folding import Fold, fold_repeats, subjects_by_place
 from archlint.report.findings.notes import calculation
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.needed_ignores import NeededIgnore
-    from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.report.findings.folding import Fold
+lazy from archlint.engine.findings.needed_ignores import NeededIgnore
+lazy from archlint.engine.findings.results import Report, ReportedFinding
 
 _ROOM_FOR_WHOLE_FINDINGS = 20_000
 _ROOM_FOR_CAUSES = 1_000

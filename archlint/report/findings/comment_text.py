@@ -6,12 +6,9 @@ import os
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from html import escape
-from typing import TYPE_CHECKING
 
 from archlint.report.style import visible
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report
+lazy from archlint.engine.findings.results import Report
 
 _CODE = re.compile("(`[^`]+`)")
 _MARKUP = re.compile(r"([\\`*_\[\]~|$#])")

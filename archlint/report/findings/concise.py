@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.report.findings.folding import Fold, advice_mark, fold_findings, place_of
 from archlint.report.footer import footer
 from archlint.report.style import paint, visible
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report
-    from archlint.report import RenderOptions
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.report import RenderOptions
 
 
 def render(report: Report, options: RenderOptions) -> str:

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.priority import is_practice, is_single_point
 from archlint.plugin import Trait
 from archlint.report.findings.ranking import rank_findings, worst_of_each_check
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.knowledge.questions import checks_of_risks
 
 _MOST_SHOWN = 5
 
@@ -35,6 +33,4 @@ def _is_core_risk(finding: ReportedFinding) -> bool:
         return False
     if is_single_point(finding) or Trait.PARTITION_LOAD in finding.traits:
         return True
-    from archlint.knowledge.questions import checks_of_risks
-
     return finding.code in checks_of_risks()

@@ -4,27 +4,24 @@ from __future__ import annotations
 
 import re
 from collections.abc import Hashable, Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import abridged, counted, listed, listed_fields, with_full_stop
+from archlint.common.records import NamedTuple, dataclass, replace
+from archlint.common.time_units import MINUTE
 from archlint.engine.exit_codes import fails_run
 from archlint.engine.findings.grouping import similarity_key
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.priority import by_urgency, is_data_loss, kind_of_harm
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.manifest.grammar import decimal
-from archlint.common.phrases import abridged, counted, listed, listed_fields, with_full_stop
 from archlint.plugin import INFO, Trait
-from archlint.common.records import NamedTuple, dataclass, replace
 from archlint.report.findings.core_risks import worst_core_risks
 from archlint.report.findings.edit_fixes import BlockFixes, Item, acceptance_items, is_worse
 from archlint.report.findings.folding import MOST_PLACES, Fold, affected_sentences, needed_remarks, subject_of
 from archlint.report.findings.ranking import UNKNOWN_TECHNOLOGY
 from archlint.report.verdict import verdict_of
-from archlint.common.time_units import MINUTE
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.listed_edits import WrittenEdit
-    from archlint.engine.findings.results import Caution, Report, ReportedFinding
+lazy from archlint.engine.findings.listed_edits import WrittenEdit
+lazy from archlint.engine.findings.results import Caution, Report, ReportedFinding
 
 _BLOCKED = "Blocked"
 _RISK = "Risk"

@@ -3,22 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import lower_first, with_full_stop
+from archlint.common.records import dataclass
 from archlint.engine.findings.grouping import kind_of_fix
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.needed_ignores import NeededIgnore, merge_ignores
 from archlint.engine.findings.priority import is_data_loss
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
 from archlint.fix import with_cautions
-from archlint.common.phrases import lower_first, with_full_stop
 from archlint.plugin import WARNING, Trait
-from archlint.common.records import dataclass
 from archlint.report.findings.fix_choices import Choice, choices_of, shared_advice
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.listed_edits import WrittenEdit
-    from archlint.engine.findings.results import Caution, Report, ReportedFinding
+lazy from archlint.engine.findings.listed_edits import WrittenEdit
+lazy from archlint.engine.findings.results import Caution, Report, ReportedFinding
+lazy from archlint.knowledge.subjects import subjects_by_field
 
 _MOST_WORDS_BESIDE_REVERT = 50
 _MOST_FIXES = 4
@@ -111,8 +109,6 @@ class BlockFixes:
 
     def _has_unknown_load(self) -> bool:
         """Return whether the lead's component lacks a value that a check of its capacity needs."""
-        from archlint.knowledge.subjects import subjects_by_field
-
         component = self._lead.system, self._lead.component
         entries = (entry for entry in self._report.missing_fields if (entry.system, entry.owner) == component)
         return any(subjects_by_field().get(field) in _LOAD_SUBJECTS for entry in entries for field in entry.fields)

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING, get_args
+from typing import get_args
 
-from archlint.engine.findings.listed_edits import EffectKind
 from archlint.common.phrases import counted, listed
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.listed_edits import ListedEdit
-    from archlint.engine.findings.results import Report
-    from archlint.report.findings.edit_blocks import Block
+from archlint.engine.findings.listed_edits import EffectKind, ListedEdit
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.report.findings.edit_blocks import Block
 
 _MOST_ON_SCREEN = 10
 _HOLDS_DATA = frozenset({"datastore", "broker", "topic", "system"})

@@ -6,15 +6,14 @@ import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping
 from itertools import accumulate
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.manifest.field_paths import split_route
 from archlint.manifest.text.problems import Path, Place
 from archlint.report.style import COMMAND, UNSAFE, display_width
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.manifest.text.credentials import blank_credentials
+lazy from archlint.manifest.text.reader import read
 
 _TAB = 4
 _CREDENTIAL_SEARCH_WIDTH = 5_000
@@ -70,8 +69,6 @@ class Sources:
 
     def _blank_credentials_near(self, line: str, number: int, column: int, finding: ReportedFinding) -> str:
         """Return line `number` of a finding's file with the credentials near a column blanked."""
-        from archlint.manifest.text.credentials import blank_credentials
-
         first = max(0, column - _CREDENTIAL_SEARCH_WIDTH)
         last = column + _CREDENTIAL_SEARCH_WIDTH
         # A component's name, such as `auth`, may look like a secret's key. Only a valid manifest can tell them apart.
@@ -89,8 +86,6 @@ class Sources:
 
 def _declarations_in(text: str) -> set[tuple[int, int]]:
     """Return the line and column of each key that opens a mapping in a manifest, outside `x-` blocks."""
-    from archlint.manifest.text.reader import read
-
     document = read(text.encode(errors="replace"), "")
     places = map(document.spans.key_place, _paths_of_mappings(document.data or {}))
     return {(place.line, place.column) for place in places if place is not None}

@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
-from archlint.fix import Precaution, distinct_precautions, join_alternatives, with_cautions
 from archlint.common.phrases import upper_first
 from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedAlternative, ReportedFinding
+from archlint.fix import Precaution, distinct_precautions, join_alternatives, with_cautions
+lazy from archlint.engine.findings.results import ReportedAlternative, ReportedFinding
 
 CHOOSE_ONE = "Fix: (choose one)"
 """It starts like a single fix, so searching a log for `Fix:` finds both."""

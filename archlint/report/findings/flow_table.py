@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.common.records import dataclass, replace
 from archlint.report.analysis.availability import RoundedAvailability, nines
 from archlint.report.analysis.slo_results import UNKNOWN, rounded_at_slas, rounded_estimate, windows_met_text
-
-if TYPE_CHECKING:
-    from archlint.queries.bottlenecks import CapacityLimit
-    from archlint.queries.changes import FlowChange, FlowSummary
+lazy from archlint.queries.bottlenecks import CapacityLimit
+lazy from archlint.queries.changes import FlowChange, FlowSummary
 
 FLOWS = 20
 

@@ -4,20 +4,17 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Container, Hashable, Iterable, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import first_few, listed
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.grouping import cause_key, kind_of_fix, similarity_key
 from archlint.engine.reporting.causes import distinct_findings, is_source_line_cause, shared_value_cause
 from archlint.manifest.field_paths import item_of
 from archlint.manifest.models import EDGE_KEYS
-from archlint.common.phrases import first_few, listed
-from archlint.common.records import dataclass, replace
 from archlint.report.findings.ranking import rank_findings, split_manifest_errors
 from archlint.report.style import visible
 from archlint.system.naming import name_flows
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import RelatedPlace, ReportedFinding
+lazy from archlint.engine.findings.results import RelatedPlace, ReportedFinding
 
 LARGEST_UNFOLDED = 10
 PLACES_SHOWN = 5

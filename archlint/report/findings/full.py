@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
-from archlint.engine.reporting.causes import MAX_RELATED_REPEATS, place_of_repeat
 from archlint.common.phrases import with_full_stop
+from archlint.engine.reporting.causes import MAX_RELATED_REPEATS, place_of_repeat
 from archlint.report.findings.block import INDENT, advice_lines, finding_lines, paragraph
 from archlint.report.findings.excerpt import Sources
 from archlint.report.findings.folding import Fold, fold_worst_first, place_of, separate_repeats
@@ -15,10 +14,8 @@ from archlint.report.findings.one_line_findings import repeat_lines
 from archlint.report.footer import footer
 from archlint.report.inventory import rule_lines
 from archlint.report.style import display_width, visible, wrapped, wrapped_line
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.report import RenderOptions
+lazy from archlint.engine.findings.results import Report, ReportedFinding
+lazy from archlint.report import RenderOptions
 
 _ITEM_INDENT = INDENT * 2
 

@@ -4,17 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
-from archlint.engine.exit_codes import CLEAN, exit_code
 from archlint.common.notes import SETUP
 from archlint.common.phrases import as_sentence, counted, listed
+from archlint.engine.exit_codes import CLEAN, exit_code
 from archlint.plugin import INFO
 from archlint.report.comment_heading import NOTHING_TO_REPORT, PASSED
 from archlint.report.findings.changed_files import unchecked_file_lines, unused_lines
 from archlint.report.findings.comment_change import flow_blocks, picture_blocks
 from archlint.report.findings.comment_text import code_of, cut, first_that_fit, size_of, titled_list
-from archlint.report.findings.edit_blocks import blocking_edit_count, split_findings
+from archlint.report.findings.edit_blocks import Block, blocking_edit_count, split_findings
 from archlint.report.findings.edits import by_importance, edit_line, needs_review, summary_line, untold_edits
 from archlint.report.findings.folding import fold_similar
 from archlint.report.findings.gate_summary import (
@@ -37,13 +36,12 @@ from archlint.report.findings.markdown import (
 )
 from archlint.report.footer import environment_suffix, other_system_lines, unread_system_lines
 from archlint.report.style import visible
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, Since
-    from archlint.queries.changes import FlowAndCostChanges
-    from archlint.report import RenderOptions
-    from archlint.report.findings.edit_blocks import Block
-    from archlint.report.findings.edit_fixes import Item
+lazy from archlint.engine.findings.results import Report, Since
+lazy from archlint.queries.changes import FlowAndCostChanges
+lazy from archlint.report import RenderOptions
+lazy from archlint.report.findings.cost_change import cost_lines, is_large_increase
+lazy from archlint.report.findings.edit_fixes import Item
+lazy from archlint.report.findings.questions import CHANGE_HEADING, how_to_answer
 
 _ROOM_FOR_CODE = 6_000
 _ROOM_FOR_A_BLOCK = 14_000
@@ -184,8 +182,6 @@ class _ChangeComment(Comment):
         questions = self.report.open_questions
         if not questions:
             return []
-        from archlint.report.findings.questions import CHANGE_HEADING, how_to_answer
-
         items = [self.writer.text(question.with_answer) for question in questions]
         how = self.writer.text(how_to_answer(self.report, questions, self.options))
         return [*titled_list(CHANGE_HEADING, items, ROOM_FOR_A_LIST), how]
@@ -203,8 +199,6 @@ class _ChangeComment(Comment):
         """Return the lines on the large cost increases, or those on the other changes of cost."""
         if self._value_changes is None:
             return []
-        from archlint.report.findings.cost_change import cost_lines, is_large_increase
-
         costs = (cost for cost in self._value_changes.costs if is_large_increase(cost) == is_large)
         return [self.writer.text(line) for line in cost_lines(costs)]
 

@@ -4,19 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import filterfalse
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import counted, listed, listed_names
+from archlint.common.records import replace
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.common.phrases import counted, listed, listed_names
 from archlint.plugin import Severity
-from archlint.common.records import replace
 from archlint.report.findings.folding import affected_sentences, changed_values, needed_remarks, place_of
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.listed_edits import ListedEdit
-    from archlint.engine.findings.results import Caution, DatedWaiver, Report, ReportedFinding, Since, Suppressed
-    from archlint.report.findings.edit_blocks import Block
+lazy from archlint.engine.findings.listed_edits import ListedEdit
+lazy from archlint.engine.findings.results import Caution, DatedWaiver, Report, ReportedFinding, Since, Suppressed
+lazy from archlint.report.findings.code_notes import change_note_lines, review_counts
+lazy from archlint.report.findings.edit_blocks import Block
+lazy from archlint.report.findings.edits import edit_line, first_edit_lines, removes_data, untold_edits
 
 _DELETIONS_NAMED = 3
 _CONFIRM_EXISTING = "Confirm that production already works this way."
@@ -40,8 +39,6 @@ def change_counts(report: Report, since: Since, shown: Sequence[ReportedFinding]
     if documented := documented_findings(since):
         parts.append(f"{counted(len(documented), 'existing risk')} to confirm")
     if since.code_notes:
-        from archlint.report.findings.code_notes import review_counts
-
         parts += review_counts(since.code_notes)
     if since.prolonged_waivers:
         parts.append(f"{counted(len(since.prolonged_waivers), 'waiver')} extended")
@@ -152,8 +149,6 @@ def code_lines(report: Report, *, lists_all: bool) -> list[str]:
     """Return the lines about a change's cited code, and then those about its new work."""
     if not report.code_notes:
         return []
-    from archlint.report.findings.code_notes import change_note_lines
-
     return change_note_lines(report, lists_all=lists_all)
 
 
@@ -189,8 +184,6 @@ def _edit_lines(
     """Return the lines of the edits that remove data, and those of the other edits."""
     if not (since.named_edits if edits is None else edits):
         return [], []
-    from archlint.report.findings.edits import edit_line, first_edit_lines, removes_data, untold_edits
-
     listed_edits = untold_edits(since.named_edits, report, blocks) if edits is None else edits
     others = list(filterfalse(removes_data, listed_edits))
     other_lines = first_edit_lines(others) if edits is None else map(edit_line, others)

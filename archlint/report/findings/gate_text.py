@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
-from archlint.engine import exit_codes
 from archlint.common.phrases import as_sentence, counted
+from archlint.engine import exit_codes
 from archlint.report.findings.changed_files import unchecked_file_lines, unused_lines
-from archlint.report.findings.edit_blocks import ChangeFindings, blocking_edit_count, split_findings
+from archlint.report.findings.edit_blocks import Block, ChangeFindings, blocking_edit_count, split_findings
 from archlint.report.findings.gate_summary import (
     NOT_BLOCKING,
     change_lines,
@@ -31,12 +30,12 @@ from archlint.report.footer import (
 )
 from archlint.report.style import paint, visible, wrapped
 from archlint.report.verdict import Verdict, verdict_of
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, Since
-    from archlint.report import RenderOptions
-    from archlint.report.findings.edit_blocks import Block
-    from archlint.report.findings.edit_fixes import Item
+lazy from archlint.engine.findings.results import Report, Since
+lazy from archlint.report import RenderOptions
+lazy from archlint.report.findings.edit_fixes import Item
+lazy from archlint.report.findings.questions import change_question_lines
+lazy from archlint.report.findings.text import error_and_unproven_lines
+lazy from archlint.report.inventory import what_was_not_read
 
 _INDENT = "  "
 _REASONS_SHOWN = 5
@@ -55,8 +54,6 @@ def render(report: Report, options: RenderOptions) -> str:
         shown = [*lines, *advice] if advice else lines[:-1]
         return "".join(f"{line}\n" for line in shown) + footer(report, options)
     if report.open_questions:
-        from archlint.report.findings.questions import change_question_lines
-
         lines += change_question_lines(report, options)
     texts = [*code_lines(report, lists_all=False), *change_lines(report, since, findings.blocks)]
     notes = [*advice, *_paragraphs(texts, options)]
@@ -71,8 +68,6 @@ def _blocking_lines(report: Report, findings: ChangeFindings, options: RenderOpt
     blocked = [line for block in findings.in_full for line in (*_block_lines(block, options), "")]
     if not findings.without_block:
         return blocked
-    from archlint.report.findings.text import error_and_unproven_lines
-
     errors, unproven = error_and_unproven_lines(report, findings.without_block, options)
     return [*errors, *blocked, *unproven]
 
@@ -109,8 +104,6 @@ def _coverage_lines(report: Report, options: RenderOptions, *, has_failed: bool)
     """Yield what the run didn't read or check, what it assumed, and its faults."""
     texts = [*system_caveat_lines(report), *unused_lines(report), *unchecked_file_lines(report, _REASONS_SHOWN)]
     if has_failed and report.inventory is not None:
-        from archlint.report.inventory import what_was_not_read
-
         texts += what_was_not_read(report.inventory, with_environments=bool(report.summary.no_verdict), step="")
     texts += (f"assumed: {assumption}" for assumption in report.assumptions)
     yield from _paragraphs(texts, options)

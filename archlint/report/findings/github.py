@@ -6,7 +6,6 @@ GitHub keeps ten annotations of each level a step, so the worst come first.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
@@ -16,10 +15,8 @@ from archlint.report.findings.folding import advice_mark
 from archlint.report.findings.gate_summary import documented_findings, documented_line, noted_waivers
 from archlint.report.footer import all_notes, fault_line
 from archlint.report.style import visible
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
-    from archlint.report import RenderOptions
+lazy from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
+lazy from archlint.report import RenderOptions
 
 _LEVELS = {Severity.ERROR: "error", Severity.WARNING: "warning", Severity.INFO: "notice"}
 _DATA_ESCAPES = str.maketrans({"%": "%25", "\r": "%0D", "\n": "%0A"})

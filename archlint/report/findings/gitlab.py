@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections import Counter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.engine.findings.fingerprint import fingerprint
 from archlint.engine.reporting.causes import distinct_findings
@@ -13,11 +13,9 @@ from archlint.report.findings.changed_files import unchecked_file_line
 from archlint.report.findings.code_notes import change_note_line
 from archlint.report.findings.folding import advice_mark
 from archlint.report.style import visible
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.code_notes import CodeNote
-    from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
-    from archlint.report import RenderOptions
+lazy from archlint.engine.findings.code_notes import CodeNote
+lazy from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
+lazy from archlint.report import RenderOptions
 
 _SEVERITIES = {Severity.ERROR: "major", Severity.WARNING: "minor", Severity.INFO: "info"}
 

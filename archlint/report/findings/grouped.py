@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.report.findings.folding import Fold, advice_mark, fold_findings
 from archlint.report.footer import footer
 from archlint.report.style import paint, visible
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report
-    from archlint.report import RenderOptions
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.report import RenderOptions
 
 _WIDEST_SEVERITY = len("warning")
 

@@ -5,31 +5,31 @@ from __future__ import annotations
 import json
 import math
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.engine.reporting.causes import merge_repeats
 from archlint.version import VERSION
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.code_notes import WatchedValue
-    from archlint.engine.findings.listed_edits import ListedEdit
-    from archlint.engine.findings.results import (
-        DatedWaiver,
-        Edit,
-        FileVerdict,
-        NotEvaluated,
-        Question,
-        RelatedPlace,
-        Report,
-        ReportedAlternative,
-        ReportedFinding,
-        Since,
-        Summary,
-        UncheckedFinding,
-    )
-    from archlint.files.inventory import Contents
-    from archlint.fix import Precaution
-    from archlint.report import RenderOptions
+lazy from archlint.engine.findings.code_notes import WatchedValue
+lazy from archlint.engine.findings.listed_edits import ListedEdit
+lazy from archlint.engine.findings.results import (
+    DatedWaiver,
+    Edit,
+    FileVerdict,
+    NotEvaluated,
+    Question,
+    RelatedPlace,
+    Report,
+    ReportedAlternative,
+    ReportedFinding,
+    Since,
+    Summary,
+    UncheckedFinding,
+)
+lazy from archlint.files.inventory import Contents
+lazy from archlint.fix import Precaution
+lazy from archlint.report import RenderOptions
+lazy from archlint.report.findings.code_notes import change_note_line, stale_origin_line
+lazy from archlint.report.inventory import as_data
 
 COMPONENTS_LISTED = 20
 SIGNIFICANT_DIGITS = 12
@@ -104,8 +104,6 @@ def _since_json(report: Report, since: Since) -> str:
 
 
 def _code_notes_json(report: Report) -> Iterator[dict[str, object]]:
-    from archlint.report.findings.code_notes import change_note_line, stale_origin_line
-
     for note in report.code_notes:
         yield {
             "kind": note.kind,
@@ -154,8 +152,6 @@ def _edit_json(edit: Edit) -> dict[str, Any]:
 
 
 def _inventory_json(contents: Contents) -> str:
-    from archlint.report.inventory import as_data
-
     return _encode(as_data(contents))
 
 

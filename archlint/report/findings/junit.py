@@ -8,20 +8,17 @@ from __future__ import annotations
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass
 from archlint.engine.exit_codes import fails_as_unchecked
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.common.records import dataclass
 from archlint.report.findings.changed_files import unchecked_file_line
 from archlint.report.findings.folding import advice_mark
 from archlint.report.findings.notes import notes
 from archlint.report.footer import fault_line, production_lines
 from archlint.report.style import visible
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Fault, Report, ReportedFinding
-    from archlint.report import RenderOptions
+lazy from archlint.engine.findings.results import Fault, Report, ReportedFinding
+lazy from archlint.report import RenderOptions
 
 _MARKUP = str.maketrans({"&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;"})
 _FILE_SUFFIX = re.compile(r"(\.archlint)?\.(ya?ml|json)\Z")

@@ -5,19 +5,16 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
-from typing import TYPE_CHECKING
 
-from archlint.engine.findings.fingerprint import route_steps
-from archlint.engine.findings.results import MissingFields
-from archlint.knowledge.subjects import subjects_by_field
-from archlint.manifest.field_paths import item_of
 from archlint.common.phrases import listed, listed_names
 from archlint.common.records import replace
+from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.results import MissingFields, Report
+from archlint.knowledge.subjects import subjects_by_field
+from archlint.manifest.field_paths import item_of
 from archlint.report.style import wrapped
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.listed_edits import ListedEdit
-    from archlint.engine.findings.results import Report
+lazy from archlint.engine.findings.listed_edits import ListedEdit
+lazy from archlint.manifest.text.credentials import without_credentials
 
 HEADING = "Not checked, because these fields are missing"
 _SUBJECTS_NAMED = 3
@@ -143,8 +140,6 @@ def missing_field_lines(report: Report) -> list[str]:
 
 def _fields_by_owner(missing: Sequence[MissingFields]) -> Iterator[MissingFields]:
     """Yield one entry to print for each owner: components first, then flows and systems."""
-    from archlint.manifest.text.credentials import without_credentials  # a passing hook never gets here
-
     # A cached report repeats an owner for each system whose checks need its fields.
     fields_by_owner: defaultdict[tuple[str, str, str], list[str]] = defaultdict(list)
     for entry in missing:

@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.report.findings.folding import place_of
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ClearRow, ReportedFinding
+lazy from archlint.engine.findings.results import ClearRow, ReportedFinding
 
 Note = tuple[str, str]
 

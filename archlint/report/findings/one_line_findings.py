@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.common.phrases import first_few
 from archlint.plugin import INFO, Severity
@@ -20,10 +19,8 @@ from archlint.report.findings.folding import (
 )
 from archlint.report.findings.ranking import UNKNOWN_TECHNOLOGY
 from archlint.report.style import paint, wrapped
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
-    from archlint.report import RenderOptions
+lazy from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.report import RenderOptions
 
 MOST_LISTED = 20
 """How many findings get a line of their own."""

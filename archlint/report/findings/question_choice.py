@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass
 from archlint.engine.questions.ranking import rounds_of
 from archlint.knowledge.questions import shared_questions
 from archlint.manifest.field_paths import component_of, field_of, parent_of
 from archlint.plugin import WARNING
-from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Question, Report, ReportedFinding
+lazy from archlint.engine.findings.results import Question, Report, ReportedFinding
 
 ROOM = 52
 """The room for findings and questions, in typical lines at 100 columns. Headings and the verdict fill it up to 60."""

@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.questions.ranking import is_partial
 from archlint.knowledge.questions import checks_of_risks, checks_of_risks_alone
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Question, Report
+lazy from archlint.engine.findings.results import Question, Report
 
 CLOSING_LINE = "No more questions. archlint checks only what is declared; `--show-unknown` lists the gaps."
 ONLY_FINDINGS_LEFT = "No more questions for now. Fixing the findings above may raise new ones."

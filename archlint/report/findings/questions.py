@@ -4,21 +4,17 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
-from archlint.engine.findings.results import LIVE_MANIFEST
-from archlint.files.discovery import STANDARD_INPUT
-from archlint.knowledge.questions import shared_questions
 from archlint.common.phrases import counted
 from archlint.common.records import replace
+from archlint.engine.findings.results import LIVE_MANIFEST, Question, Report
+from archlint.files.discovery import STANDARD_INPUT
+from archlint.knowledge.questions import shared_questions
 from archlint.report.findings.block import INDENT, paragraph
 from archlint.report.findings.question_choice import ShownQuestions, grouped
 from archlint.report.findings.question_progress import deciding_questions, line_after_questions, line_without_questions
 from archlint.report.style import paint, visible, wrapped
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Question, Report
-    from archlint.report import RenderOptions
+lazy from archlint.report import RenderOptions
 
 _HEADING = "Missing information"
 CHANGE_HEADING = "Questions about this change"

@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.priority import by_urgency
 from archlint.plugin import INFO
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import ReportedFinding
+lazy from archlint.engine.findings.results import ReportedFinding
 
 UNKNOWN_TECHNOLOGY = "MAN015"
 """An `info` finding that reports always list."""

@@ -7,7 +7,7 @@ import os
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote
 
 from archlint.engine.reporting.causes import merge_repeats
@@ -19,11 +19,10 @@ from archlint.report.findings.json_report import json_number
 from archlint.report.findings.notes import advice, reasons
 from archlint.report.findings.sarif_rules import LEVELS, ToolComponents, components_of
 from archlint.report.footer import all_notes, fault_line
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Fault, RelatedPlace, Report, ReportedFinding, Suppressed
-    from archlint.manifest.text.problems import Place
-    from archlint.report import RenderOptions
+lazy from archlint.editing.advice import quick_fixes
+lazy from archlint.engine.findings.results import Fault, RelatedPlace, Report, ReportedFinding, Suppressed
+lazy from archlint.manifest.text.problems import Place
+lazy from archlint.report import RenderOptions
 
 Object = dict[str, Any]
 
@@ -103,8 +102,6 @@ def _manifests_with_edits(findings: Iterable[ReportedFinding], report: Report) -
 
 def _fixes(finding: ReportedFinding, manifest: Document, report: Report) -> Iterator[Object]:
     """Yield a SARIF fix for each alternative whose values can be written into the manifest."""
-    from archlint.editing.advice import quick_fixes
-
     location = _artifact_location(report.location_of(manifest.name))
     for fix in quick_fixes(finding, manifest):
         replacements = []

@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from archlint.common.records import dataclass
 from archlint.engine.registry.documentation import page_of
 from archlint.plugin import Check, Severity
-from archlint.common.records import dataclass
 from archlint.report.pages.explanation import explanation_of, explanation_of_error, render_explanation
 from archlint.version import BUILT_IN, VERSION
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.manifest_errors import ManifestError
-    from archlint.engine.findings.results import Report, ReportedFinding, Rule
+lazy from archlint.engine.findings.manifest_errors import ManifestError
+lazy from archlint.engine.findings.results import Report, ReportedFinding, Rule
 
 Object = dict[str, Any]
 

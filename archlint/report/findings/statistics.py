@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING
 
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
 from archlint.report.footer import footer
 from archlint.report.style import paint
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report
-    from archlint.report import RenderOptions
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.report import RenderOptions
 
 
 def render(report: Report, options: RenderOptions) -> str:

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING
 
-from archlint.engine.findings.needed_ignores import merge_ignores
-from archlint.engine.findings.results import FindingRemark, MissingFields
 from archlint.common.phrases import listed_fields
 from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
+from archlint.engine.findings.needed_ignores import merge_ignores
+from archlint.engine.findings.results import FindingRemark, MissingFields, Report, ReportedFinding
+lazy from archlint.engine.reporting.causes import recount_findings
+lazy from archlint.report.findings.not_checked import outermost
 
 NAME = "not-shown-safe"
 
@@ -28,8 +26,6 @@ def with_unproven_joined(report: Report) -> Report:
             others.append(finding)
     if not by_owner:
         return report
-    from archlint.engine.reporting.causes import recount_findings
-
     joined = [_join_findings(owner, findings) for owner, findings in by_owner.items()]
     findings = tuple(sorted([*others, *joined], key=lambda finding: finding.order))
     return replace(report, findings=findings, summary=recount_findings(report.summary, findings))
@@ -53,8 +49,6 @@ def _join_findings(owner: MissingFields, findings: list[ReportedFinding]) -> Rep
 
     It lists all of the owner's missing fields, and is placed at the first finding about the owner itself, if any.
     """
-    from archlint.report.findings.not_checked import outermost
-
     first = next((finding for finding in findings if _subject(finding, owner.system) == owner), findings[0])
     entries = (missing for finding in findings for missing in finding.missing_fields)
     own_entries = (entry for entry in entries if (entry.system, entry.owner) == (owner.system, owner.owner))

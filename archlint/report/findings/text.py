@@ -7,12 +7,11 @@ Room is estimated from the number of items, so the content is the same at any wi
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass
 from archlint.engine.exit_codes import fails_run
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import INFO
-from archlint.common.records import dataclass
 from archlint.report.findings.block import block, unproven_lines
 from archlint.report.findings.excerpt import Sources
 from archlint.report.findings.folding import merge_similar, one_fix_resolves, separate_repeats
@@ -26,10 +25,13 @@ from archlint.report.findings.ranking import (
 from archlint.report.findings.text_header_footer import first_lines, last_lines
 from archlint.report.footer import footer
 from archlint.report.style import paint, wrapped
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.report import RenderOptions
+lazy from archlint.engine.findings.results import Report, ReportedFinding
+lazy from archlint.report import RenderOptions
+lazy from archlint.report.findings.core_risks import worst_core_risks
+lazy from archlint.report.findings.fix_choices import choices_of
+lazy from archlint.report.findings.notes import grounds
+lazy from archlint.report.findings.question_choice import ROOM, ShownQuestions, choose_questions
+lazy from archlint.report.findings.questions import question_lines
 
 _USUALLY_WHOLE = 2
 _MOST_WHOLE = 3
@@ -106,9 +108,6 @@ def _share_screen(
 
     The questions get the room that the usual number of full findings leaves. The findings then grow or shrink to fit.
     """
-    from archlint.report.findings.question_choice import ROOM, ShownQuestions, choose_questions
-    from archlint.report.findings.questions import question_lines
-
     room = ROOM - used_lines
     usual = _select(report, ranked, _USUALLY_WHOLE, options)
     # With this many findings, questions would only distract, and choosing them is slow.
@@ -140,9 +139,6 @@ def _size_of_other_parts(report: Report, errors: Sequence[ReportedFinding], unpr
 
 def _size_of_whole(finding: ReportedFinding) -> int:
     """Estimate the lines that a finding takes in full at 100 columns, from its fixes, cautions and notes."""
-    from archlint.report.findings.fix_choices import choices_of
-    from archlint.report.findings.notes import grounds
-
     sentences = sum(1 + len(choice.precautions) for choice in choices_of(finding))
     notes = len(list(grounds(finding))) + len(separate_repeats([finding])) + bool(finding.similar)
     return _FINDING_SIZE + _SENTENCE_SIZE * sentences + notes
@@ -187,12 +183,7 @@ def _listed_information(
     information: Sequence[ReportedFinding], report: Report, *, has_urgent: bool
 ) -> list[ReportedFinding]:
     """Return the `info` findings that get a line. The verdict counts the others."""
-    if has_urgent:
-        from archlint.report.findings.core_risks import worst_core_risks
-
-        listed = worst_core_risks(information)
-    else:
-        listed = [finding for finding in information if finding.harm]
+    listed = worst_core_risks(information) if has_urgent else [finding for finding in information if finding.harm]
     # An unknown technology disables its limits and defaults, so it is listed if there is a manifest to correct.
     if not report.drafted:
         listed += [finding for finding in information if finding.code == UNKNOWN_TECHNOLOGY]

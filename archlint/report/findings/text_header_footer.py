@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
+from archlint.common.phrases import as_sentence, counted
 from archlint.engine import exit_codes
 from archlint.manifest.field_paths import split_route
-from archlint.common.phrases import as_sentence, counted
 from archlint.plugin import INFO
 from archlint.report.findings.changed_files import short_exclude_step
 from archlint.report.footer import (
@@ -24,18 +23,17 @@ from archlint.report.footer import (
 )
 from archlint.report.style import paint, wrapped
 from archlint.report.verdict import verdict_of
-
-if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report, Summary
-    from archlint.report import RenderOptions
+lazy from archlint.engine.findings.results import Report, Summary
+lazy from archlint.engine.questions.ranking import rounds_of
+lazy from archlint.report import RenderOptions
+lazy from archlint.report.findings.not_checked import not_checked_in_short
+lazy from archlint.report.inventory import what_was_not_read, what_was_read, without_unread_productions
 
 
 def first_lines(report: Report, options: RenderOptions) -> list[str]:
     """Return the lines that say which environment and files were read and which not, if a repository was searched."""
     if report.inventory is None or report.summary.no_verdict:
         return []
-    from archlint.report.inventory import what_was_read, without_unread_productions
-
     contents = without_unread_productions(report.inventory)
     texts = what_was_read(contents, _size_text(report.summary)), *_not_read(report)
     return [*(line for text in texts for line in _paragraph(text, options)), ""]
@@ -80,8 +78,6 @@ def _paragraph(text: str, options: RenderOptions) -> list[str]:
 def _not_checked(report: Report, options: RenderOptions) -> list[str]:
     """Return the lines on missing fields and unchecked limits: a sentence, or all of them with `show_unknown`."""
     if not options.show_unknown:
-        from archlint.report.findings.not_checked import not_checked_in_short
-
         return not_checked_in_short(report, options.columns)
     limits = (line for text in uncompared_lines(report) for line in _paragraph(text, options))
     return [*not_checked_lines(report, options), *limits]
@@ -91,8 +87,6 @@ def _not_read(report: Report) -> Iterator[str]:
     """Yield lines on the files that were not read."""
     if report.inventory is None:
         return
-    from archlint.report.inventory import what_was_not_read
-
     yield from what_was_not_read(
         report.inventory, with_environments=bool(report.summary.no_verdict), step=_exclude_step(report)
     )
@@ -135,7 +129,5 @@ def _without_objective(report: Report) -> str:
     is_live = report.inventory is not None and not report.drafted
     if not is_live or {finding.severity for finding in report.findings} != {INFO}:
         return ""
-    from archlint.engine.questions.ranking import rounds_of
-
     is_asked = any("slo" in split_route(question.path) for question in next(rounds_of(report.questions), ()))
     return "; no SLO is set (`slo`)" if is_asked else ""

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.spending import Spender
 from archlint.common.phrases import as_sentence, counted
+from archlint.common.time_units import THIRTY_DAYS, YEAR
 from archlint.plugin import show
 from archlint.queries.review import Review
 from archlint.queries.slo import FlowSloResult
@@ -24,7 +25,6 @@ from archlint.report.analysis.slo_results import (
 from archlint.report.analysis.words import rough_time
 from archlint.report.html.markup import Html, join_html, tag
 from archlint.report.html.words import notes, section, with_code
-from archlint.common.time_units import THIRTY_DAYS, YEAR
 
 MAX_SOURCES = 8
 EXPANDED_FLOWS = 4

@@ -5,9 +5,9 @@ from __future__ import annotations
 import datetime
 from collections.abc import Iterator, Sequence
 
+from archlint.common.phrases import counted
 from archlint.engine.findings.results import Question
 from archlint.knowledge.questions import shared_questions
-from archlint.common.phrases import counted
 from archlint.queries.obligations.answer import ObligationRow, group_by_experiment
 from archlint.queries.obligations.model import State
 from archlint.queries.review import Review

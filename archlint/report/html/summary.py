@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from archlint.common.phrases import counted, listed_names
 from archlint.engine import exit_codes
 from archlint.engine.findings.priority import by_urgency, exceeds_a_limit
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.common.phrases import counted, listed_names
 from archlint.plugin import ERROR, INFO, show
 from archlint.queries.ranking import RankedSet
 from archlint.queries.review import Review

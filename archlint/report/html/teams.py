@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 
-from archlint.engine.reporting.causes import distinct_findings
 from archlint.common.phrases import listed
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import ERROR, WARNING, Severity
 from archlint.queries.review import Review
 from archlint.report.analysis.ranking_text import downtime_text, sla_text

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.engine.registry.documentation import page_of
 from archlint.report.pages.explanation import Explanation
 from archlint.report.pages.listing import block_item
 from archlint.report.pages.prose import bullets, citation, paragraph
-
-if TYPE_CHECKING:
-    from archlint.knowledge.blocks.block import Block, Partner
-    from archlint.plugin import Check
+lazy from archlint.knowledge.blocks.block import Block, Partner
+lazy from archlint.plugin import Check
 
 _DISAGREEING = 'This catalogue began as a set of rules of thumb ("the framework"). The sources correct these:'
 _NOT_CHECKED = "No check covers this directly."

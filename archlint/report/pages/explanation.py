@@ -5,21 +5,19 @@ from __future__ import annotations
 import dataclasses
 import json
 from collections.abc import Callable, Iterable, Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.protections.listing import protections_of
 from archlint.analysis.protections.model import Condition, Protection
+from archlint.common.records import dataclass, replace
 from archlint.engine.registry.documentation import Page, page_of
 from archlint.engine.registry.selection import core_selectors
-from archlint.common.records import dataclass, replace
 from archlint.report.pages.prose import fitted_lines
 from archlint.report.style import wrapped
-
-if TYPE_CHECKING:
-    from archlint.engine.registry.registry import ManifestError
-    from archlint.knowledge.facts import Law
-    from archlint.knowledge.incidents import Incident
-    from archlint.plugin import Check
+lazy from archlint.engine.registry.registry import ManifestError
+lazy from archlint.knowledge.facts import Law
+lazy from archlint.knowledge.incidents import Incident
+lazy from archlint.plugin import Check
 
 FORMATS = ("text", "markdown", "json")
 _WIDTH = 100

@@ -6,15 +6,13 @@ import inspect
 import linecache
 import re
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.knowledge.questions import field_questions
 from archlint.report.pages.explanation import Explanation
 from archlint.report.pages.field_order import group_fields
 from archlint.report.pages.fields import DocumentedField, manifest_fields, parts_of
-
-if TYPE_CHECKING:
-    from archlint.plugin import Check
+lazy from archlint.plugin import Check
 
 _RETRIES = "a single number is the retry count, so 3 means `attempts: 4`"
 _LABELS = {"known by": "source", "found in": "where to look", "worst answer": "why it matters"}

@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterator, Sequence
 from functools import cache
 
-from archlint.knowledge.questions import field_questions
 from archlint.common.phrases import closest_name
+from archlint.knowledge.questions import field_questions
 from archlint.report.pages.fields import DocumentedField, manifest_fields, parts_of
 
 _BRACKETS = re.compile(r"\[[^\[\]]*\]")

@@ -8,10 +8,10 @@ from functools import cache
 from importlib.resources import files
 from typing import Any
 
-from archlint.manifest.fast_path.compiled import SHORT_FORMS
-from archlint.manifest.text.short_forms import OR_SHORT
 from archlint.common.phrases import listed
 from archlint.common.records import dataclass
+from archlint.manifest.fast_path.compiled import SHORT_FORMS
+from archlint.manifest.text.short_forms import OR_SHORT
 
 Schema = dict[str, Any]
 _REFERENCE = "#/$defs/"

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.engine.registry.documentation import page_of
 from archlint.report.pages.explanation import Explanation
 from archlint.report.pages.prose import bullets, paragraph
-
-if TYPE_CHECKING:
-    from archlint.knowledge.incidents import Incident
-    from archlint.plugin import Check
+lazy from archlint.knowledge.incidents import Incident
+lazy from archlint.plugin import Check
 
 
 def explanation_of_incident(incident: Incident, check: Check | None) -> Explanation:

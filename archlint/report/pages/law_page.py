@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.engine.registry.documentation import page_of
 from archlint.report.pages.explanation import Explanation
 from archlint.report.pages.listing import law_item
 from archlint.report.pages.prose import bullets, citation, paragraph
-
-if TYPE_CHECKING:
-    from archlint.knowledge.facts import Law
-    from archlint.plugin import Check
+lazy from archlint.knowledge.facts import Law
+lazy from archlint.plugin import Check
 
 _DISAGREEING = (
     'This catalogue began as a set of rules of thumb ("the framework"). Where those or other common claims are wrong, '

@@ -4,18 +4,18 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.report.findings.json_report import json_number
-
-if TYPE_CHECKING:
-    from archlint.engine.registry.registry import ManifestError
-    from archlint.knowledge.blocks.block import Block, Partner
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.knowledge.facts import Law
-    from archlint.knowledge.planning.capacity import Capacity
-    from archlint.knowledge.technology import Limit, Source
-    from archlint.plugin import Check
+lazy from archlint.engine.registry.documentation import page_of
+lazy from archlint.engine.registry.registry import ManifestError
+lazy from archlint.engine.registry.selection import core_selectors
+lazy from archlint.knowledge.blocks.block import Block, Partner
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.knowledge.facts import Law
+lazy from archlint.knowledge.planning.capacity import Capacity
+lazy from archlint.knowledge.technology import Limit, Source
+lazy from archlint.plugin import Check
 
 Item = dict[str, Any]
 
@@ -89,9 +89,6 @@ def check_items(checks: Iterable[Check], errors: Iterable[ManifestError], laws: 
 
 
 def _check_item(check: Check, laws: Sequence[Law]) -> Item:
-    from archlint.engine.registry.documentation import page_of
-    from archlint.engine.registry.selection import core_selectors
-
     return {
         "id": check.code,
         "name": check.name,

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from archlint.engine.registry.plugins import configuration_of
 from archlint.common.phrases import counted
+from archlint.engine.registry.plugins import configuration_of
 from archlint.report.footer import fault_line
 from archlint.report.pages.listing import as_json
 from archlint.version import BUILT_IN
-
-if TYPE_CHECKING:
-    from archlint.engine.registry.registry import Registry
+lazy from archlint.engine.registry.registry import Registry
 
 Item = dict[str, Any]
 

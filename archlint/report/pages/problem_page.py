@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.engine.registry.documentation import page_of
 from archlint.report.pages.explanation import Explanation
 from archlint.report.pages.prose import bullets, citation, paragraph
-
-if TYPE_CHECKING:
-    from archlint.knowledge.problems.problem import Problem
-    from archlint.plugin import Check
+lazy from archlint.knowledge.problems.problem import Problem
+lazy from archlint.plugin import Check
 
 KINDS = {"hard-problem": "hard problem", "failure-mode": "failure mode", "severity": "severity"}
 

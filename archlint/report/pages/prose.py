@@ -5,14 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from textwrap import TextWrapper
-from typing import TYPE_CHECKING
 
 from archlint.report import RenderOptions
 from archlint.report.analysis.table import Column, table
 from archlint.report.style import wrapped
-
-if TYPE_CHECKING:
-    from archlint.knowledge.technology import Source
+lazy from archlint.knowledge.technology import Source
 
 _WIDTH = 108
 _PARAGRAPH = TextWrapper(_WIDTH, break_long_words=False, break_on_hyphens=False)

@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.primitives.recognition import recognised
 from archlint.engine.findings.places import locate
-
-if TYPE_CHECKING:
-    from archlint.report.pages.listing import Item
-    from archlint.system.elements import System
+lazy from archlint.report.pages.listing import Item
+lazy from archlint.system.elements import System
 
 
 def recognised_items(systems: Iterable[System]) -> list[Item]:

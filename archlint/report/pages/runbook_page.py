@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Sequence
 
+from archlint.common.records import replace
 from archlint.queries.recovery.step import LOGS, ON_CALL, RecoveryStep
 from archlint.queries.runbook.advice import NO_HASTE
 from archlint.queries.runbook.model import DiagnosticQuery, RunbookLine, RunbookPage
-from archlint.common.records import replace
 from archlint.report.pages.markdown_text import (
     STEP_INDENT,
     bullets,

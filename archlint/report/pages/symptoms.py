@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass
 from archlint.engine.registry.documentation import page_of
 from archlint.knowledge.problems.building import problems
 from archlint.knowledge.problems.errors import common_errors_in
-from archlint.common.records import dataclass
 from archlint.report.pages.explanation import Explanation
-
-if TYPE_CHECKING:
-    from archlint.knowledge.catalogue import Catalogue
-    from archlint.plugin import Check
+lazy from archlint.knowledge.catalogue import Catalogue
+lazy from archlint.plugin import Check
 
 SECTION = "At 3 AM"
 SHOWN = 6

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.knowledge.synonyms import Synonym, synonyms
 from archlint.manifest.spelling import letters
-from archlint.common.records import replace
 from archlint.report.pages.explanation import Explanation
 from archlint.report.pages.field_page import explanation_of_field
 from archlint.report.pages.field_search import field_at, fields_named
 from archlint.report.pages.fields import DocumentedField, manifest_fields, route_without_names
-
-if TYPE_CHECKING:
-    from archlint.plugin import Check
+lazy from archlint.plugin import Check
 
 
 def explanation_of_synonym(word: str, checks: Iterable[Check]) -> Explanation | None:

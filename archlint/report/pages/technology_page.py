@@ -5,19 +5,16 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Sequence
 from itertools import groupby
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.knowledge.behaviours import BEHAVIOURS
 from archlint.knowledge.measures import UNITS, singular
-from archlint.knowledge.technology import DEAD_LETTER_PLACES, MACHINES
+from archlint.knowledge.technology import DEAD_LETTER_PLACES, MACHINES, Behaviour, Default, Limit, Switch, Technology
 from archlint.report.findings.json_report import json_number
 from archlint.report.pages.explanation import Explanation
 from archlint.report.pages.listing import limit_item, split_by_value
 from archlint.report.pages.prose import bullets, citation, paragraph
-
-if TYPE_CHECKING:
-    from archlint.knowledge.guarantees import Guarantee
-    from archlint.knowledge.technology import Behaviour, Default, Limit, Switch, Technology
+lazy from archlint.knowledge.guarantees import Guarantee
 
 
 def explanation_of_technology(technology: Technology) -> Explanation:

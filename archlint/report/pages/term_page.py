@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
-from archlint.engine.registry.documentation import page_of
 from archlint.common.records import replace
+from archlint.engine.registry.documentation import page_of
 from archlint.report.pages.explanation import Explanation, render_explanation
 from archlint.report.pages.prose import bullets, paragraph
-
-if TYPE_CHECKING:
-    from archlint.knowledge.terms import Term
-    from archlint.plugin import Check
+lazy from archlint.knowledge.terms import Term
+lazy from archlint.plugin import Check
 
 
 def explanation_of_term(term: Term, checks: Iterable[Check], other: Explanation | None) -> Explanation:

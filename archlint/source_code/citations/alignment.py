@@ -5,9 +5,9 @@ from __future__ import annotations
 from difflib import SequenceMatcher
 from functools import cached_property
 
+from archlint.common.records import NamedTuple
 from archlint.source_code.citations.source_files import CodeFile
 from archlint.source_code.citations.spans import overlap
-from archlint.common.records import NamedTuple
 
 _SIMILAR = 0.6
 _MAX_COMPARED_LINES = 300

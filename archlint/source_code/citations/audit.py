@@ -6,15 +6,8 @@ import os
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING
 
-from archlint.source_code.citations.claims import why_without_claims
-from archlint.source_code.citations.following import FollowedSpan
-from archlint.source_code.citations.history import Commits, ManifestVersion
-from archlint.source_code.citations.locating import Locator, LostReason, OriginalCode, Timeline
-from archlint.source_code.citations.missing import verification_of
-from archlint.source_code.citations.snapshots import folders_of, path_from_root, snapshot_of
-from archlint.source_code.citations.watched_edits import is_harmless
+from archlint.common.records import dataclass, replace
 from archlint.files.boundary import GIT, root_of
 from archlint.files.checkout import Checkout
 from archlint.files.errors import UsageError
@@ -27,11 +20,15 @@ from archlint.manifest.origins import values_named
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
 from archlint.production.cited_code import Protection
-from archlint.common.records import dataclass, replace
 from archlint.source_code.budget import RunBudget
-
-if TYPE_CHECKING:
-    from archlint.source_code.citations.verification import Verification
+from archlint.source_code.citations.claims import why_without_claims
+from archlint.source_code.citations.following import FollowedSpan
+from archlint.source_code.citations.history import Commits, ManifestVersion
+from archlint.source_code.citations.locating import Locator, LostReason, OriginalCode, Timeline
+from archlint.source_code.citations.missing import verification_of
+from archlint.source_code.citations.snapshots import folders_of, path_from_root, snapshot_of
+from archlint.source_code.citations.watched_edits import is_harmless
+lazy from archlint.source_code.citations.verification import Verification
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,8 +7,16 @@ import posixpath
 from collections.abc import Iterator, Sequence
 from functools import cache, cached_property, lru_cache, partial
 from itertools import product
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
+from archlint.files.discovery import Source, may_cite_code
+from archlint.files.gitignore import Rules
+from archlint.files.revision import Difference, Revision
+from archlint.knowledge.languages import Language, is_source_code, language_of
+from archlint.manifest.citations import CitedValue
+from archlint.manifest.text.reader import Document, read
+from archlint.manifest.text.tree import value_at
+from archlint.source_code.budget import RunBudget
 from archlint.source_code.citations.claims import claims_of, declared_key
 from archlint.source_code.citations.described import DescribedCode
 from archlint.source_code.citations.following import FollowedSpan, Follower
@@ -34,19 +42,10 @@ from archlint.source_code.citations.source_files import CodeFile, Unreadable, li
 from archlint.source_code.citations.spans import CodeSpan
 from archlint.source_code.citations.touched import EditedCitation, Touched, UnlocatedCitation, without_repeats
 from archlint.source_code.citations.watched_edits import drops_key, is_harmless
-from archlint.files.discovery import Source, may_cite_code
-from archlint.files.gitignore import Rules
-from archlint.files.revision import Difference, Revision
-from archlint.knowledge.languages import Language, is_source_code, language_of
-from archlint.manifest.citations import CitedValue
-from archlint.manifest.text.reader import Document, read
-from archlint.manifest.text.tree import value_at
-from archlint.common.records import replace
-from archlint.source_code.budget import RunBudget
-
-if TYPE_CHECKING:
-    from archlint.source_code.citations.constraint_text import PlacedConstraint
-    from archlint.source_code.citations.verified_edits import TextEdits
+lazy from archlint.source_code.citations.constraint_text import PlacedConstraint
+lazy from archlint.source_code.citations.constraints import ConstraintChange
+lazy from archlint.source_code.citations.homes import codebase_of, difference_of, plain_home
+lazy from archlint.source_code.citations.verified_edits import CitationChange, TextEdits
 
 _FEW_FILES = 20
 """In a larger change, a file is only parsed if it is linked to cited code, or gains one of its lines."""
@@ -136,8 +135,6 @@ class CodeChange:
         paths = [path for path in self.changed if may_declare_constraints(path, self.before, self.after)]
         if not paths:
             return []
-        from archlint.source_code.citations.constraints import ConstraintChange
-
         return ConstraintChange(paths, self.before, self.after, self._folders_before).lost
 
     @cached_property
@@ -147,15 +144,11 @@ class CodeChange:
     def _verified_edits(
         self, value: CitedValue, base: Locator, paths: frozenset[str], by_text: TextEdits, references: References
     ) -> Sequence[Touched]:
-        from archlint.source_code.citations.homes import codebase_of, difference_of, plain_home
-
         before = codebase_of(self.before, self._folders_before)
         difference = difference_of(before, codebase_of(self.after, self._folders_after), paths)
         home = plain_home(value, base, before)
         if home and difference.spares(home.definition):
             return references.doubts()
-        from archlint.source_code.citations.verified_edits import CitationChange
-
         return CitationChange(value, base, self.after, difference, self._follower(base)).edits(
             home, by_text, references
         )

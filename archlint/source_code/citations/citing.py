@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import posixpath
 
+from archlint.manifest.citations import CitedValue, CodeCitation
 from archlint.source_code.citations.locating import Locator
 from archlint.source_code.citations.spans import MAX_EXTENT, CodeSpan, span_of
-from archlint.manifest.citations import CitedValue, CodeCitation
 
 
 def citation_for(span: CodeSpan, value: CitedValue, locator: Locator) -> CodeCitation:

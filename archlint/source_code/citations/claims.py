@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal
 
-from archlint.source_code.citations.numbers import DeclaredNumber, declared_numbers, shows
-from archlint.source_code.citations.signs import has_sign, signs_of
-from archlint.source_code.citations.spans import CodeSpan
+from archlint.common.records import dataclass
 from archlint.knowledge.grammars import grammar_of
 from archlint.manifest.citations import CitedValue
 from archlint.manifest.grammar import DURATIONS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import leaves, value_at
-from archlint.common.records import dataclass
+from archlint.source_code.citations.numbers import DeclaredNumber, declared_numbers, shows
+from archlint.source_code.citations.signs import has_sign, signs_of
+from archlint.source_code.citations.spans import CodeSpan
 
 SAFEGUARDS = ("idempotency", "dedupe", "guard")
 _NAMING_FIELDS = ("key", "by")

@@ -6,10 +6,10 @@ import os
 import posixpath
 from collections.abc import Collection, Sequence
 
-from archlint.source_code.citations.locating import Locator
-from archlint.source_code.citations.source_files import Unreadable
 from archlint.files.gitignore import Rules, TrackedExclusion
 from archlint.knowledge.languages import is_source_code, language_of
+from archlint.source_code.citations.locating import Locator
+from archlint.source_code.citations.source_files import Unreadable
 
 
 class DescribedCode:

@@ -6,23 +6,32 @@ from collections.abc import Iterable, Sequence
 from functools import cached_property
 from math import inf
 
+from archlint.common.records import dataclass, replace
+from archlint.manifest.citations import CitedValue
+from archlint.manifest.grammar import DURATIONS
+from archlint.source_code.budget import trace_cache
 from archlint.source_code.citations.claims import CodeClaim
 from archlint.source_code.citations.following import FollowedSpan
-from archlint.source_code.citations.homes import cited_name, codebase_of, definitions_named, difference_of, named_elsewhere
+from archlint.source_code.citations.homes import (
+    cited_name,
+    codebase_of,
+    definitions_named,
+    difference_of,
+    named_elsewhere,
+)
 from archlint.source_code.citations.locating import Locator, LostReason, OriginalCode
 from archlint.source_code.citations.numbers import COUNTS_FIRST_ATTEMPT
 from archlint.source_code.citations.signs import has_sign, signs_of
 from archlint.source_code.citations.spans import CodeSpan
-from archlint.manifest.citations import CitedValue
-from archlint.manifest.grammar import DURATIONS
-from archlint.common.records import dataclass, replace
-from archlint.source_code.budget import trace_cache
 from archlint.source_code.readers.outcomes import EditOutcome, Happening, Reader, Standing
 from archlint.source_code.self_test import tested
 from archlint.source_code.syntax.differences import CodeDifference
 from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.verifier import CodeQuery, Verifier
 from archlint.source_code.vocabulary import has_part
+lazy from archlint.source_code.readers.guards import read_guards
+lazy from archlint.source_code.readers.keys import read_keys, read_unclear_keys
+lazy from archlint.source_code.readers.numbers import NumberReader
 
 _MAX_SEARCHED_DEFINITIONS = 30
 _CLEAR_ENOUGH = 2
@@ -48,12 +57,7 @@ def verifier_of(difference: CodeDifference, followed: frozenset[str] | None = No
 def readers_for(claim: CodeClaim, value: CitedValue) -> tuple[Reader, ...]:
     # A manifest's `idempotency` or `dedupe` may stand for a key or for a check.
     if claim.number is None:
-        from archlint.source_code.readers.guards import read_guards
-        from archlint.source_code.readers.keys import read_keys, read_unclear_keys
-
         return (read_keys, read_guards, read_unclear_keys) if claim.kind == "key" else (read_guards, read_keys)
-    from archlint.source_code.readers.numbers import NumberReader
-
     field = str(claim.path[-1])
     reader = NumberReader(
         declared=claim.number.number * DURATIONS.get(claim.number.unit, 1),

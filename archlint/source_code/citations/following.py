@@ -6,12 +6,12 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from functools import cache
 
+from archlint.common.records import dataclass
+from archlint.knowledge.languages import language_of
 from archlint.source_code.citations.alignment import Alignment
 from archlint.source_code.citations.snapshots import Snapshot
 from archlint.source_code.citations.source_files import CodeFile, Unreadable
 from archlint.source_code.citations.spans import MAX_EXTENT, CodeSpan, definition_around, extent_of, overlap, span_of
-from archlint.knowledge.languages import language_of
-from archlint.common.records import dataclass
 
 _DISTINCTIVE_TOKENS = 9
 """Shorter code, such as `timeout = 5`, is only recognised together with its parent line."""

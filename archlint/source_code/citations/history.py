@@ -6,14 +6,14 @@ import re
 from collections.abc import Iterable
 from functools import cache, cached_property, partial
 
-from archlint.source_code.citations.snapshots import Snapshot
-from archlint.source_code.citations.source_files import MAX_BYTES, CodeFile, Unreadable
+from archlint.common.records import NamedTuple
 from archlint.files.discovery import READ_AT_MOST
 from archlint.files.errors import UsageError
 from archlint.files.git import Repository
 from archlint.manifest.citations import PLACE, CitedValue, CodeCitation, citation_of
 from archlint.manifest.text.decoding import decode
-from archlint.common.records import NamedTuple
+from archlint.source_code.citations.snapshots import Snapshot
+from archlint.source_code.citations.source_files import MAX_BYTES, CodeFile, Unreadable
 
 _KEY_OR_PLACE = re.compile(
     r"""# from\b|(?<![^\s{,"'])(?P<key>[^\s{,"':]++)["']?:\s*+["'>|-]*+\s*+(?=read|default)|""" + PLACE.pattern

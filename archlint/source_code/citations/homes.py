@@ -6,14 +6,14 @@ from collections import deque
 from functools import lru_cache
 from itertools import islice
 
+from archlint.common.records import NamedTuple
+from archlint.knowledge.languages import language_of
+from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.following import FollowedSpan
 from archlint.source_code.citations.locating import Locator
 from archlint.source_code.citations.signs import has_sign, signs_of
 from archlint.source_code.citations.snapshots import FolderLister, Snapshot
 from archlint.source_code.citations.source_files import Unreadable
-from archlint.knowledge.languages import language_of
-from archlint.manifest.citations import CitedValue
-from archlint.common.records import NamedTuple
 from archlint.source_code.syntax.codebase import Codebase, folders_above
 from archlint.source_code.syntax.differences import CodeDifference
 from archlint.source_code.syntax.modules import CodeDefinition

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.following import FollowedSpan, Follower
 from archlint.source_code.citations.locating import Locator
 from archlint.source_code.citations.new_work import WorkInCode, WorkKind, added_work, work_in
 from archlint.source_code.citations.snapshots import Snapshot
 from archlint.source_code.citations.spans import definition_around, extent_of
 from archlint.source_code.citations.touched import CodeVerdict, EditedCitation, edit_with
-from archlint.manifest.citations import CitedValue
 from archlint.source_code.retries.signs import has_sign
+lazy from archlint.source_code.citations.job_options import JobOptionChange
+lazy from archlint.source_code.readers.outcomes import Happening
 
 _JOB_LIMIT = "max_deliveries"
 _LIMITS = frozenset({_JOB_LIMIT, "retries", "attempts"})
@@ -26,9 +28,6 @@ def overridden_limits(
     span = located.new if isinstance(located, FollowedSpan) else None
     if span is None:
         return []
-    from archlint.source_code.citations.job_options import JobOptionChange
-    from archlint.source_code.readers.outcomes import Happening
-
     change = JobOptionChange(span.file.path, related, base.timeline.files, after)
     place = change.overriding(span.lines, is_job_limit=path[-1] == _JOB_LIMIT)
     if place is None:
@@ -56,8 +55,6 @@ def unknown_options(paths: Collection[str], before: Snapshot, after: Snapshot) -
             function = write.lines if head is None else file.block(head)
             if has_sign("certain key", "\n".join(file.lines[function.start : function.stop])):
                 continue
-            from archlint.source_code.citations.job_options import JobOptionChange
-
             if place := JobOptionChange(file.path, paths, before, after).unknown(write.lines):
                 path, line = place
                 yield WorkInCode(WorkKind.OPTION, after(path), line, range(line, line + 1))

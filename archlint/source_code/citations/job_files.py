@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from archlint.source_code.citations.source_files import CodeFile
-from archlint.knowledge.words import word_set
 from archlint.common.name_words import words_of_name
+from archlint.knowledge.words import word_set
+from archlint.source_code.citations.source_files import CodeFile
 
 _FUNCTION = re.compile(
     r"\b(?:def[np]?|fu?n|func|function|sub) (?:\([^()]*+\) |self\.)?(\w++)"

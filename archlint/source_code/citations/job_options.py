@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
 
-from archlint.source_code.citations.snapshots import Snapshot
 from archlint.knowledge.languages import language_of
 from archlint.source_code.budget import CITATION_STEPS, limited_to
+from archlint.source_code.citations.snapshots import Snapshot
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.jobs.in_file import names_at, options_of, unread_options
 from archlint.source_code.retries.jobs.options import JobOption

@@ -6,6 +6,15 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from enum import Enum, auto
 from functools import cache, cached_property
 
+from archlint.common.records import dataclass, replace
+from archlint.files.errors import UsageError
+from archlint.files.log import debug
+from archlint.knowledge.languages import language_of
+from archlint.manifest.citations import CitedValue, cited_values
+from archlint.manifest.defaults import merge_defaults
+from archlint.manifest.text.reader import Document
+from archlint.manifest.text.tree import value_at
+from archlint.source_code.budget import RunBudget
 from archlint.source_code.citations.following import FollowedSpan, Follower
 from archlint.source_code.citations.history import Anchor, Commits, ManifestHistory, mentions_of
 from archlint.source_code.citations.numbers import DeclaredNumber, declared_numbers, has_schedule, shows
@@ -14,15 +23,6 @@ from archlint.source_code.citations.signs import has_sign, signs_of
 from archlint.source_code.citations.snapshots import FolderLister, Snapshot, cited_file_in, possible_paths
 from archlint.source_code.citations.source_files import CodeFile, Unreadable
 from archlint.source_code.citations.spans import CodeSpan, cited_span, moved_span
-from archlint.files.errors import UsageError
-from archlint.files.log import debug
-from archlint.knowledge.languages import language_of
-from archlint.manifest.citations import CitedValue, cited_values
-from archlint.manifest.defaults import merge_defaults
-from archlint.manifest.text.reader import Document
-from archlint.manifest.text.tree import value_at
-from archlint.common.records import dataclass, replace
-from archlint.source_code.budget import RunBudget
 
 _MOST_COMMITS_BEHIND = 50
 """How far a branch may have been behind when it was squashed or rebased."""

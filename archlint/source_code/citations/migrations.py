@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
+from archlint.knowledge.languages import is_source_code, language_of
+from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.following import FollowedSpan
 from archlint.source_code.citations.locating import Locator, LostReason
 from archlint.source_code.citations.served import is_test
 from archlint.source_code.citations.snapshots import Snapshot
 from archlint.source_code.citations.spans import CodeSpan, extent_of
 from archlint.source_code.citations.touched import CodeVerdict, EditedCitation
-from archlint.knowledge.languages import is_source_code, language_of
-from archlint.manifest.citations import CitedValue
 
 DROP = re.compile(r"(?i)(?:drop|remove|delete)[ _]*+(?:unique|index|constraint|key\b|primary)")
 _CONSTRAINT = r"(?i)unique|index|constraint|primary"

@@ -2,25 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
+from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.claims import claims_of
 from archlint.source_code.citations.locating import Locator, LostReason
 from archlint.source_code.citations.signs import has_sign, signs_of
 from archlint.source_code.citations.source_files import decorators_start
 from archlint.source_code.citations.spans import span_of
-from archlint.manifest.citations import CitedValue
-
-if TYPE_CHECKING:
-    from archlint.source_code.citations.verification import Verification
+lazy from archlint.source_code.citations.verification import Verification, verify
 
 
 def verification_of(value: CitedValue, locator: Locator) -> Verification | None:
     """Return what the readers say about a cited value, or None if there is no reader for it."""
     if not claims_of(value, locator.data):
         return None
-    from archlint.source_code.citations.verification import verify
-
     return verify(value, locator)
 
 

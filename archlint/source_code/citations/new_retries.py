@@ -6,14 +6,14 @@ import re
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from functools import cache
 
+from archlint.common.records import NamedTuple, replace
+from archlint.files.log import debug
+from archlint.knowledge.languages import is_source_code
 from archlint.source_code.citations.pairing import unpaired
 from archlint.source_code.citations.snapshots import Snapshot
 from archlint.source_code.citations.source_files import lines_gained
 from archlint.source_code.citations.spans import CodeSpan, extent_of, span_of
 from archlint.source_code.citations.text_callers import guarding_names
-from archlint.files.log import debug
-from archlint.knowledge.languages import is_source_code
-from archlint.common.records import NamedTuple, replace
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.detector import Doubt, RetriedWrite, RetriedWrites, retried_writes
 from archlint.source_code.retries.jobs.options import JobOption

@@ -9,15 +9,15 @@ from enum import StrEnum
 from functools import cache
 from itertools import islice
 
+from archlint.common.records import NamedTuple
+from archlint.knowledge.languages import Language
+from archlint.knowledge.parsing import rows_of
+from archlint.knowledge.words import word_set
 from archlint.source_code.citations.job_files import is_job_by_name
 from archlint.source_code.citations.pairing import unpaired
 from archlint.source_code.citations.source_files import CodeFile, Unreadable, decorators_start
 from archlint.source_code.citations.spans import CodeSpan, extent_of, is_definition, overlap
 from archlint.source_code.citations.work_context import is_payment_service, is_request_option
-from archlint.knowledge.languages import Language
-from archlint.knowledge.parsing import rows_of
-from archlint.knowledge.words import word_set
-from archlint.common.records import NamedTuple
 from archlint.source_code.syntax.comments import STRING
 
 _MAX_LINE_LENGTH = 500

@@ -7,15 +7,16 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from archlint.source_code.citations.signs import arguments_with, signs_of
-from archlint.source_code.citations.source_files import CLOSING
-from archlint.source_code.citations.spans import CodeSpan
+from archlint.common.records import NamedTuple, dataclass
 from archlint.knowledge.languages import TIME_SCALES
 from archlint.knowledge.words import word_list
 from archlint.manifest.grammar import DURATIONS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import leaves
-from archlint.common.records import NamedTuple, dataclass
+from archlint.source_code.citations.signs import arguments_with, signs_of
+from archlint.source_code.citations.source_files import CLOSING
+from archlint.source_code.citations.spans import CodeSpan
+lazy from archlint.manifest.formatting import format_duration
 
 _NUMBER = re.compile(r"([0-9][0-9_]{0,18}(?:\.[0-9]{1,9})?)([A-Za-z%/]*)")
 COUNTS_FIRST_ATTEMPT = ("attempts", "max_deliveries", "retries")
@@ -139,8 +140,6 @@ def in_declared_unit(amount: float, declared: DeclaredNumber) -> int | float | s
     if not declared.unit:
         return int(number) if number.is_integer() else number
     if declared.unit in DURATIONS and not number.is_integer():
-        from archlint.manifest.formatting import format_duration
-
         return format_duration(number * DURATIONS[declared.unit])
     return f"{number:.15g}{declared.unit}"
 

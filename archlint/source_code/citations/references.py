@@ -5,8 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
-from typing import TYPE_CHECKING
 
+from archlint.common.records import NamedTuple, replace
+from archlint.knowledge.words import word_set
+from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.claims import claims_of, declared_key
 from archlint.source_code.citations.following import FollowedSpan, Follower
 from archlint.source_code.citations.locating import Locator
@@ -17,17 +19,18 @@ from archlint.source_code.citations.source_files import CodeFile, lines_gained
 from archlint.source_code.citations.spans import MAX_EXTENT, CodeSpan, extent_of
 from archlint.source_code.citations.text_callers import edited_definitions, names_leading_to
 from archlint.source_code.citations.touched import CodeVerdict, EditedCitation, edit_with
-from archlint.knowledge.words import word_set
-from archlint.manifest.citations import CitedValue
-from archlint.common.records import NamedTuple, replace
 from archlint.source_code.readers.outcomes import Happening
 from archlint.source_code.retries.neighbours import import_name, plain_words
-
-if TYPE_CHECKING:
-    from archlint.source_code.citations.constraint_text import PlacedConstraint
-    from archlint.source_code.references.cited_code import ChangedReference, CitedCode
-    from archlint.source_code.references.dependencies import Dependencies
-    from archlint.source_code.syntax.codebase import Codebase
+lazy from archlint.source_code.citations.constraint_text import PlacedConstraint
+lazy from archlint.source_code.citations.constraints import ConstraintUse
+lazy from archlint.source_code.citations.homes import codebase_of, difference_of
+lazy from archlint.source_code.citations.verification import why_unverifiable
+lazy from archlint.source_code.references import callers, helpers, marker_helpers, moved_calls, safeguards
+lazy from archlint.source_code.references.cited_code import ChangedReference, CitedCode
+lazy from archlint.source_code.references.dependencies import Dependencies, SearchScope, edited_dependencies
+lazy from archlint.source_code.references.returned_claims import ReturnedClaim
+lazy from archlint.source_code.syntax.codebase import Codebase
+lazy from archlint.source_code.syntax.nodes import UNVERIFIABLE
 
 _DEFINED = re.compile(
     r"\bdef (?:self\.)?(\w+)"
@@ -85,9 +88,6 @@ class References:
         span = self._span if self._may_be_affected else None
         if span is None:
             return []
-        from archlint.source_code.citations.verification import why_unverifiable
-        from archlint.source_code.syntax.nodes import UNVERIFIABLE
-
         try:
             first = next(self._edits(span, traced, is_read=is_read), None)
         except UNVERIFIABLE as error:
@@ -100,8 +100,6 @@ class References:
         span = self._span if lost else None
         if span is None:
             return []
-        from archlint.source_code.citations.constraints import ConstraintUse
-
         use = ConstraintUse(self._code_behind(span), self._key or "", span.file.path)
         # An edit of the cited lines is reported anyway.
         others = (found for found in lost if found.file.path != span.file.path or found.line not in span.lines)
@@ -110,7 +108,6 @@ class References:
 
     def _code_behind(self, span: CodeSpan) -> str:
         """Return the text of a safeguard, and of what it is computed from, including helpers."""
-        from archlint.source_code.syntax.nodes import UNVERIFIABLE
 
         def text_of(file: CodeFile, lines: Iterable[int]) -> str:
             return "\n".join(file.lines[line] for line in sorted(set(lines)) if line < len(file.lines))
@@ -190,15 +187,10 @@ class References:
 
     @property
     def _before(self) -> Codebase:
-        from archlint.source_code.citations.homes import codebase_of
-
         return codebase_of(self._base.timeline.files, self._base.timeline.folders)
 
     def _cited_code(self, span: CodeSpan, paths: frozenset[str]) -> Iterator[CitedCode]:
         """Yield the cited lines of each definition, with the change of the files at these paths."""
-        from archlint.source_code.citations.homes import codebase_of, difference_of
-        from archlint.source_code.references.cited_code import CitedCode
-
         difference = difference_of(self._before, codebase_of(self._after, self._folders_after), paths)
         module = self._before.module(span.file.path)
         signs = [sign for claim in claims_of(self._value, self._base.data) for sign in signs_of(claim.path)]
@@ -206,17 +198,11 @@ class References:
             yield CitedCode(home, span.lines, signs, self._key, difference)
 
     def _dependencies_of(self, cited: CitedCode) -> Dependencies:
-        from archlint.source_code.references.dependencies import Dependencies, SearchScope
-
         names = (_edited_functions(file, self._after(file.path)).defined for file in self._edited)
         scope = SearchScope(self._nearby, [file.path for file in self._edited], frozenset().union(*names))
         return Dependencies(cited.inputs, cited.home, self._before, scope)
 
     def _edits(self, span: CodeSpan, traced: Container[object], *, is_read: bool) -> Iterator[_Edit]:
-        from archlint.source_code.references import callers, helpers, marker_helpers, moved_calls, safeguards
-        from archlint.source_code.references.dependencies import edited_dependencies
-        from archlint.source_code.references.returned_claims import ReturnedClaim
-
         searches = (
             helpers.edited_imports,
             helpers.edited_helpers,

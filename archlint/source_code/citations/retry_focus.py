@@ -6,11 +6,11 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 
+from archlint.knowledge.languages import is_source_code
 from archlint.source_code.citations.snapshots import Snapshot
 from archlint.source_code.citations.source_files import CodeFile
 from archlint.source_code.citations.spans import definition_around
 from archlint.source_code.citations.text_callers import edits_caller, entry_names, guarding_names, writing_names
-from archlint.knowledge.languages import is_source_code
 from archlint.source_code.retries.neighbours import FileNeighbours
 from archlint.source_code.retries.signs import (
     CELERY_CONF,

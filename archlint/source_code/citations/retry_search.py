@@ -5,21 +5,19 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING
 
-from archlint.source_code.citations.applications import applications_in, dependency_file_names, is_dependency_file
-from archlint.source_code.citations.retry_focus import retry_focus
-from archlint.source_code.citations.served import ServedCode
-from archlint.source_code.citations.snapshots import files_of, path_from_root
 from archlint.files.discovery import Source, may_cite_code
 from archlint.files.gitignore import Rules, TrackedExclusion
 from archlint.files.revision import Difference, Revision
 from archlint.knowledge.languages import is_source_code, language_of, may_configure_worker
 from archlint.knowledge.words import words_by_kind
+from archlint.source_code.citations.applications import applications_in, dependency_file_names, is_dependency_file
+from archlint.source_code.citations.retry_focus import retry_focus
+from archlint.source_code.citations.served import ServedCode
+from archlint.source_code.citations.snapshots import files_of, path_from_root
 from archlint.source_code.retries.signs import may_set_retries
-
-if TYPE_CHECKING:
-    from archlint.source_code.citations.new_retries import LocatedWrite
+lazy from archlint.source_code.citations.change import code_change_of
+lazy from archlint.source_code.citations.new_retries import LocatedWrite, added_retried_writes
 
 
 @lru_cache(maxsize=1)  # the shortcut of the hook, the report cache and the comparison all ask
@@ -34,8 +32,6 @@ def new_retried_writes(
     homes = [path_from_root(os.path.realpath(folder), search.root) for folder in folders]
     variants = [ServedCode()]
     for manifest in filter(may_cite_code, manifests):
-        from archlint.source_code.citations.change import code_change_of
-
         described = code_change_of(difference).code_cited_by(manifest)
         homes.append(described.home)
         variants.append(described.served)
@@ -93,8 +89,6 @@ class _RetrySearch:
             focuses[paths] = retry_focus(edits, paths, self._after)
         if all(focus == set() for focus in focuses.values()):
             return []
-        from archlint.source_code.citations.new_retries import added_retried_writes
-
         return added_retried_writes(language, focuses, self._before, self._after)
 
 

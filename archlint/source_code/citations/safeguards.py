@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from archlint.knowledge.words import word_set
+from archlint.manifest.text.problems import Path
+from archlint.production.cited_code import CodeEdit
 from archlint.source_code.citations.alignment import Alignment
 from archlint.source_code.citations.following import FollowedSpan, is_argument
 from archlint.source_code.citations.numbers import declared_numbers, shows
 from archlint.source_code.citations.signs import ASSIGNING, arguments_with, has_sign, is_set_by_name, signs_of
 from archlint.source_code.citations.spans import MAX_EXTENT, CodeSpan, span_of
-from archlint.knowledge.words import word_set
-from archlint.manifest.text.problems import Path
-from archlint.production.cited_code import CodeEdit
 
 _FOLLOWING_LINES = 3
 

@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterable
 from functools import cache
 
+from archlint.common.records import dataclass
 from archlint.knowledge.languages import language_of
 from archlint.knowledge.words import word_set
-from archlint.common.records import dataclass
 
 _FOLDER_LISTS = (
     "folder/tests",

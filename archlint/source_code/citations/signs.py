@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import cache
 
-from archlint.source_code.citations.source_files import CLOSING, OPENING
 from archlint.knowledge.words import words_by_kind
 from archlint.manifest.text.problems import Path
+from archlint.source_code.citations.source_files import CLOSING, OPENING
 
 ASSIGNING = ("=", ":")
 

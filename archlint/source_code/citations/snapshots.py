@@ -7,12 +7,12 @@ import posixpath
 from collections.abc import Callable, Iterator
 from functools import cache, lru_cache
 
-from archlint.source_code.citations.source_files import MAX_BYTES, CodeFile, Unreadable
 from archlint.files.boundary import root_of, why_outside
 from archlint.files.errors import UsageError
 from archlint.files.log import debug
 from archlint.files.revision import Difference, Revision
 from archlint.files.tree import Tree
+from archlint.source_code.citations.source_files import MAX_BYTES, CodeFile, Unreadable
 
 Snapshot = Callable[[str], CodeFile]
 """Returns the file at a path from the repository's root."""

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 import zlib
 
-from archlint.source_code.citations.source_files import CodeFile, decorators_start
-from archlint.manifest.citations import CodeCitation
 from archlint.common.records import dataclass
+from archlint.manifest.citations import CodeCitation
+from archlint.source_code.citations.source_files import CodeFile, decorators_start
 
 MAX_EXTENT = 15
 """Lines. Of a longer statement or block, only the start is covered."""

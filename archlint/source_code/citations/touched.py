@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from archlint.common.records import dataclass, replace
+from archlint.manifest.citations import CitedValue
+from archlint.manifest.text.problems import Path
 from archlint.source_code.citations.following import FollowedSpan, Follower
 from archlint.source_code.citations.locating import LostReason
 from archlint.source_code.citations.source_files import CodeFile
 from archlint.source_code.citations.spans import CodeSpan, span_of
-from archlint.manifest.citations import CitedValue
-from archlint.manifest.text.problems import Path
-from archlint.common.records import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)

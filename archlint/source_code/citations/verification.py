@@ -4,6 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from archlint.common.records import NamedTuple, dataclass, replace
+from archlint.manifest.citations import CitedValue
+from archlint.manifest.grammar import DURATIONS
+from archlint.manifest.text.credentials import names_a_secret
 from archlint.source_code.citations.claims import CodeClaim, claims_of, shows_other_values
 from archlint.source_code.citations.finding import ClaimFinder, verifier_of
 from archlint.source_code.citations.following import FollowedSpan
@@ -13,10 +17,6 @@ from archlint.source_code.citations.numbers import in_declared_unit
 from archlint.source_code.citations.snapshots import Snapshot
 from archlint.source_code.citations.spans import CodeSpan, extent_of
 from archlint.source_code.citations.touched import CodeVerdict
-from archlint.manifest.citations import CitedValue
-from archlint.manifest.grammar import DURATIONS
-from archlint.manifest.text.credentials import names_a_secret
-from archlint.common.records import NamedTuple, dataclass, replace
 from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Extent, Happening, Standing, worst_of
 from archlint.source_code.syntax.nodes import UNVERIFIABLE, UnverifiableError
 from archlint.source_code.verifier import CodeQuery, Verifier

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 
+from archlint.common.records import replace
+from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.claims import claims_of, shows_other_values
 from archlint.source_code.citations.finding import ClaimFinder, readers_for, verifier_of
 from archlint.source_code.citations.following import FollowedSpan, Follower
@@ -16,8 +18,6 @@ from archlint.source_code.citations.source_files import CodeFile
 from archlint.source_code.citations.spans import CodeSpan, extent_of, span_of
 from archlint.source_code.citations.touched import CodeVerdict, EditedCitation, Touched, edit_with
 from archlint.source_code.citations.verification import verdict_of, verify, why_unverifiable
-from archlint.manifest.citations import CitedValue
-from archlint.common.records import replace
 from archlint.source_code.readers.outcomes import Happening, Standing
 from archlint.source_code.shortcut import intact_uses
 from archlint.source_code.syntax.differences import CodeDifference

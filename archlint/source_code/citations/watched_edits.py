@@ -4,15 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from archlint.common.name_words import words_of_name
+from archlint.knowledge.grammars import grammar_of
+from archlint.manifest.citations import CitedValue
+from archlint.manifest.text.tree import value_at
 from archlint.source_code.citations.claims import SAFEGUARDS, declared_key
 from archlint.source_code.citations.following import FollowedSpan
 from archlint.source_code.citations.signs import has_sign, signs_of
 from archlint.source_code.citations.source_files import CodeFile
 from archlint.source_code.citations.spans import CodeSpan, extent_of
-from archlint.knowledge.grammars import grammar_of
-from archlint.manifest.citations import CitedValue
-from archlint.manifest.text.tree import value_at
-from archlint.common.name_words import words_of_name
+lazy from archlint.source_code.call_outlines import outline_at
+lazy from archlint.source_code.syntax.differences import keeps_statements
+lazy from archlint.source_code.syntax.modules import parsed_module
+lazy from archlint.source_code.syntax.nodes import UNVERIFIABLE
+lazy from archlint.source_code.vocabulary import has_part, has_word
 
 
 def is_harmless(followed: FollowedSpan, value: CitedValue, data: dict[str, object]) -> bool:
@@ -22,11 +27,6 @@ def is_harmless(followed: FollowedSpan, value: CitedValue, data: dict[str, objec
     grammar = grammar_of(old.file.path)
     if grammar is None or grammar_of(new_file.path) != grammar or not new_file.text:
         return _is_only_rewrapped(old, new_file)
-    from archlint.source_code.call_outlines import outline_at
-    from archlint.source_code.syntax.differences import keeps_statements
-    from archlint.source_code.syntax.modules import parsed_module
-    from archlint.source_code.syntax.nodes import UNVERIFIABLE
-
     before = parsed_module(old.file.path, old.file.text, grammar)
     after = parsed_module(new_file.path, new_file.text, grammar)
     if keeps_statements(before, old.code_lines, after):
@@ -70,8 +70,6 @@ def _cites_key_or_check(value: CitedValue) -> bool:
 
 
 def _may_be_a_key(name: str) -> bool:
-    from archlint.source_code.vocabulary import has_part, has_word
-
     # `id` and `reference` may be one, but `customer_id` is data.
     words = words_of_name(name)
     is_named_so = bool(words) and has_word("possible key", words[-1]) and words[-1] != "id"

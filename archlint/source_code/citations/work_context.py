@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
+from archlint.common.name_words import words_of_name
+from archlint.knowledge.words import word_set
 from archlint.source_code.citations.source_files import CLOSING, OPENING, CodeFile
 from archlint.source_code.citations.spans import definition_around
-from archlint.knowledge.words import word_set
-from archlint.common.name_words import words_of_name
 from archlint.source_code.syntax.comments import STRING
 
 _LINES_BEFORE = 30

@@ -5,8 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Container, Iterator, Sequence
 
-from archlint.knowledge.languages import TIME_SCALES
 from archlint.common.records import dataclass, replace
+from archlint.knowledge.languages import TIME_SCALES
 from archlint.source_code.readers.arguments import (
     PassedValue,
     calls_reached,

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Sequence
 from enum import Enum, IntEnum, StrEnum, auto
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.source_code.tracing.terms import CodeLine, Term
-    from archlint.source_code.tracing.trace import CodeTrace, Step
+lazy from archlint.source_code.tracing.terms import CodeLine, Term
+lazy from archlint.source_code.tracing.trace import CodeTrace, Step
 
 
 class Standing(IntEnum):

@@ -6,9 +6,9 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache, cached_property
 
+from archlint.common.records import NamedTuple
 from archlint.knowledge.grammars import grammar_of
 from archlint.knowledge.languages import language_of, may_configure_worker
-from archlint.common.records import NamedTuple
 from archlint.source_code.retries.signs import classes_in, is_for_production, stem_of
 from archlint.source_code.syntax.codebase import Codebase, NameUse
 from archlint.source_code.syntax.modules import CodeDefinition, DeclaredClass, ParsedModule

@@ -11,8 +11,8 @@ import string
 from collections.abc import Collection, Iterable, Iterator
 from functools import cache, cached_property, lru_cache
 
-from archlint.knowledge.retries import retry_facts
 from archlint.common.records import NamedTuple
+from archlint.knowledge.retries import retry_facts
 from archlint.source_code.retries.application import ApplicationCode, CodeClass, class_of, method_behind
 from archlint.source_code.retries.neighbours import FileNeighbours
 from archlint.source_code.retries.payments import may_pay

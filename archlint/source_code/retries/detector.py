@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterator
 from enum import StrEnum
 from itertools import chain
 
-from archlint.knowledge.retries import PaymentProvider
 from archlint.common.records import dataclass, replace
+from archlint.knowledge.retries import PaymentProvider
 from archlint.source_code.budget import RunBudget
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer

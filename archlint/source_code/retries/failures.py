@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterator, Sequence
 from functools import cache, reduce
 
+from archlint.common.records import dataclass, replace
 from archlint.knowledge.languages import language_of
 from archlint.knowledge.retries import ErrorCause, retry_facts
-from archlint.common.records import dataclass, replace
 from archlint.source_code.readers.stability import is_stored
 from archlint.source_code.retries.application import class_of
 from archlint.source_code.retries.attempts import AttemptTracer, Throw, TryBlock, class_names

@@ -7,8 +7,8 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 
-from archlint.knowledge.retries import RetryLibrary
 from archlint.common.records import dataclass, replace
+from archlint.knowledge.retries import RetryLibrary
 from archlint.source_code.readers.quantities import quantity_of
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer, class_names

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import lru_cache
 
-from archlint.knowledge.retries import PaymentMethod, PaymentProvider
 from archlint.common.records import dataclass
+from archlint.knowledge.retries import PaymentMethod, PaymentProvider
 from archlint.source_code.readers.arguments import PassedValue, chain_end, values_reaching
 from archlint.source_code.readers.sent_key import SentKey, is_empty, is_free_data, main_key
 from archlint.source_code.readers.stability import changing_terms, is_id_of_new_row, is_stored

@@ -7,7 +7,6 @@ import sys
 from abc import ABC, abstractmethod
 from functools import cached_property, lru_cache
 from itertools import islice
-from typing import TYPE_CHECKING
 
 from archlint.knowledge.grammars import grammar_of, grammars_by_suffix
 from archlint.production.parts import Origin
@@ -15,10 +14,9 @@ from archlint.source_code.settings.mentions import Form, Mention
 from archlint.source_code.settings.text_reader import mention_in_text, string_in_line
 from archlint.source_code.syntax.comments import LONG_STRING, STRING, blank_comments, without_spans
 from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
-
-if TYPE_CHECKING:
-    from archlint.source_code.settings.holders import Statement
-    from archlint.source_code.settings.tree_reader import TreeReader
+lazy from archlint.source_code.settings.holders import Statement
+lazy from archlint.source_code.settings.tree_reader import TreeReader
+lazy from archlint.source_code.syntax.whole_file import FileTree
 
 _QUOTED_KEY = re.compile(r"""[:@]?["'`]?[\w.-]+["'`]?""")
 _CONNECTION_OPTION = re.compile(r"(?<=[?&;])[\w.]{1,80}=")
@@ -45,9 +43,6 @@ class CodeText(ABC):
 
     @cached_property
     def _reader(self) -> TreeReader | None:
-        from archlint.source_code.settings.tree_reader import TreeReader
-        from archlint.source_code.syntax.whole_file import FileTree
-
         grammar = grammar_of(self._path)
         if grammar and grammar.name == "javascript":  # Flow and Babel allow types in it
             grammar = grammars_by_suffix()["tsx"]
@@ -66,8 +61,6 @@ class CodeText(ABC):
 
     def statement_at(self, offset: int) -> Statement:
         """Return the innermost statement around an offset. It is empty if the file has no grammar."""
-        from archlint.source_code.settings.holders import Statement
-
         return self._reader.statement_at(offset) if self._reader else Statement(EMPTY)
 
     def _mention(self, start: int, end: int) -> Mention | None:
@@ -87,8 +80,6 @@ class CodeText(ABC):
 @lru_cache(maxsize=256)  # workloads share files
 def statements_of(text: CodeText, suffix: str) -> SyntaxNode:
     """Return the whole tree of a file, whatever its name is. `suffix` chooses the grammar."""
-    from archlint.source_code.syntax.whole_file import FileTree
-
     tree = FileTree(text.name, text.text, grammars_by_suffix()[suffix])
     if suffix == "py" and tree.root.has_error:  # its grammar rejects some continuation lines with little indentation
         joined = FileTree(text.name, _without_line_breaks_in_brackets(text.text), tree.grammar)

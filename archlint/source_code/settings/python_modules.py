@@ -8,9 +8,9 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from functools import cached_property, lru_cache
 
+from archlint.common.records import dataclass
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment
-from archlint.common.records import dataclass
 from archlint.source_code.settings.code_text import CodeText, statements_of
 from archlint.source_code.settings.holders import merge_of, written_key
 from archlint.source_code.settings.scripts import Script

@@ -9,6 +9,7 @@ from archlint.knowledge.grammars import grammars_by_suffix
 from archlint.source_code.settings.mentions import Form, Mention
 from archlint.source_code.syntax.comments import STRING
 from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
+lazy from archlint.source_code.syntax.whole_file import FileTree
 
 _MARK = re.compile(r"""[(\[{)\]},;\n]|"[^"\n]{0,300}"|'[^'\n]{0,300}'""")
 _AFTER_NAME = re.compile(
@@ -26,8 +27,6 @@ def parse_expression(code: str, suffix: str = "rb") -> SyntaxNode:
 
     Ruby's grammar accepts the literals, operators and calls of all languages that have no grammar here.
     """
-    from archlint.source_code.syntax.whole_file import FileTree
-
     tree = FileTree("", f"[{code[:_MAX_LENGTH]}\n]", grammars_by_suffix()[suffix])
     items = () if tree.root.has_error else tree.node.children[0].children
     return items[0] if len(items) == 1 else EMPTY

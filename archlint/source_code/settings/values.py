@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin
 from archlint.common.records import dataclass
+from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin
 
 CORES = "x0cores0x"
 """A marker in a text for the number of the node's processors. A number before it is a factor."""

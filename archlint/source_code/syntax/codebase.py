@@ -7,9 +7,9 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache
 
+from archlint.common.records import dataclass
 from archlint.knowledge.grammars import grammar_of
 from archlint.knowledge.languages import language_of
-from archlint.common.records import dataclass
 from archlint.source_code.syntax.exports import ImportedName
 from archlint.source_code.syntax.imports import ImportResolver
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule, parsed_module

@@ -9,6 +9,7 @@ from itertools import islice
 
 from archlint.knowledge.grammars import Grammar, grammar_of
 from archlint.knowledge.languages import Language, language_of
+lazy from archlint.source_code.syntax.whole_file import FileTree
 
 Span = tuple[int, int]
 
@@ -63,8 +64,6 @@ def without_spans(text: str, spans: Iterable[Span], filler: str = "", line_break
 
 
 def _parsed_comments(path: str, text: str, grammar: Grammar, marks: Iterable[int]) -> Iterator[Span]:
-    from archlint.source_code.syntax.whole_file import FileTree
-
     tree = FileTree(path, text, grammar)
     position = 0
     for mark in marks:

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
+
+lazy from tree_sitter import Node
 
 from archlint.source_code.syntax.nodes import EMPTY, YIELD, SyntaxNode
 from archlint.source_code.vocabulary import is_named
-
-if TYPE_CHECKING:
-    from tree_sitter import Node
 
 _OPERATORS = {
     "&&": "and",

@@ -8,8 +8,8 @@ from functools import cache, cached_property, lru_cache
 
 from tree_sitter import Node
 
-from archlint.knowledge.grammars import Grammar, roles_of
 from archlint.common.records import NamedTuple
+from archlint.knowledge.grammars import Grammar, roles_of
 from archlint.source_code.budget import spend
 from archlint.source_code.syntax.exports import DEFAULT, ImportedName, module_path
 from archlint.source_code.syntax.lowering import Lowering, error_lines, field_of, last_name, text_of

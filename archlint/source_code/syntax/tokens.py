@@ -4,12 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Container, Hashable, Iterable, Iterator, Sequence
 from itertools import pairwise
-from typing import TYPE_CHECKING
+
+lazy from tree_sitter import Node
 
 from archlint.source_code.syntax.lowering import WITH_STATEMENTS, Lowering, text_of
-
-if TYPE_CHECKING:
-    from tree_sitter import Node
 
 _PUNCTUATION = frozenset({",", ";", "(", ")", "{", "}", "\n", "line_continuation"})
 _OPTIONAL_WRAPPERS = ("parenthesized_", "formal_parameters", "required_parameter")

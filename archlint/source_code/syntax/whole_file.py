@@ -7,8 +7,8 @@ from functools import cached_property
 
 from tree_sitter import Node
 
-from archlint.knowledge.grammars import Grammar, roles_of
 from archlint.common.records import replace
+from archlint.knowledge.grammars import Grammar, roles_of
 from archlint.source_code.syntax.lowering import Lowering, field_of, text_of, unparsed
 from archlint.source_code.syntax.nodes import SyntaxNode
 from archlint.source_code.syntax.parsing import parse

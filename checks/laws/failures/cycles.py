@@ -7,6 +7,7 @@ from itertools import islice
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cycles import Cycle, further_cycles
 from archlint.checks.fixes.alternatives import listed_changes, quoted_on_each
+from archlint.common.records import replace
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -22,9 +23,9 @@ from archlint.plugin import (
     either,
     show,
 )
-from archlint.common.records import replace
 from archlint.system.elements import Dependency
 from archlint.system.naming import name_element, name_targets
+lazy from archlint.checks.fixes.async_calls import answer_is_needed
 
 NAMED = 5
 """How many members of a cycle a finding names."""
@@ -101,8 +102,6 @@ def _advise_break(cycle: Cycle) -> Remedy:
     """Return advice to remove the wait on `cycle.closing`, the dependency of the last member on the first."""
     if not isinstance(cycle.closing, Call):
         return f"Break the cycle by making '{cycle.members[-1].label}' work without '{cycle.members[0].label}'"
-    from archlint.checks.fixes.async_calls import answer_is_needed
-
     if answer_is_needed(cycle.closing):
         caller = cycle.closing.caller.label
         called = name_targets(cycle.closing)

@@ -9,10 +9,11 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import keeps_objects, runs
 from archlint.checks.fixes.alternatives import quoted_on_each
-from archlint.fix import joined, manual_step
 from archlint.common.phrases import listed_names
+from archlint.fix import joined, manual_step
 from archlint.plugin import Call, Component, External, Flow, Remedy, edit, stated
 from archlint.system.naming import name_targets
+lazy from archlint.analysis.name_servers import looks_like_dns
 
 _CACHED = "fallback: {use: cached}"
 _DEGRADE = "fallback: degrade"
@@ -40,8 +41,6 @@ def work_without(dependency: Component, flow: str) -> Remedy:
         )
     if writes and not keeps_objects(dependency):
         return manual_step(f"If '{flow}' doesn't need to wait for '{name}', {_queue_the_write(writes[0])}")
-    from archlint.analysis.name_servers import looks_like_dns
-
     if looks_like_dns(dependency):
         return _second_dns_provider(dependency, "on the call" if calls else "under `depends_on`")
     if not calls:
@@ -109,8 +108,6 @@ def work_without_enough(
 
 def _takes_a_fallback(dependency: Component, flow: str) -> bool:
     """Return whether a cached or degraded response can replace the dependency: the flow calls it, but never writes."""
-    from archlint.analysis.name_servers import looks_like_dns
-
     calls = _calls_for(dependency, flow)
     return bool(calls) and not any(call.writes for call in calls) and not looks_like_dns(dependency)
 

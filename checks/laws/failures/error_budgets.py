@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.budget_owners import spent
@@ -15,8 +15,10 @@ from archlint.analysis.replication.failover import fails_over_itself, has_two_fa
 from archlint.checks.fixes.alternatives import with_alternative
 from archlint.checks.fixes.redundancy import advise_redundancy, needs_another_mode
 from archlint.checks.laws.failures.end_to_end import promises_something, safe_release
-from archlint.fix import joined
 from archlint.common.phrases import listed_names
+from archlint.common.records import dataclass
+from archlint.common.time_units import YEAR
+from archlint.fix import joined
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -43,12 +45,8 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass
 from archlint.system.elements import key_route
-from archlint.common.time_units import YEAR
-
-if TYPE_CHECKING:
-    from archlint.system.sections import ChangeSpec
+lazy from archlint.system.sections import ChangeSpec
 
 NEAR = 0.75
 """The part of an error budget that changes may use: the rest is for failures."""

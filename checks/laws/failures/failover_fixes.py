@@ -15,8 +15,9 @@ from archlint.checks.fixes.redundant_setups import AUTOMATIC_FAILOVER
 from archlint.checks.laws.failures.single_points.causes import is_run_here
 from archlint.checks.laws.failures.single_points.placement_fixes import MAX_NAMED_IN_REMEDY
 from archlint.checks.laws.failures.single_points.severities import exceeds_budget
-from archlint.fix import manual_step
 from archlint.common.phrases import listed_names
+from archlint.common.time_units import HOUR
+from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,
     Component,
@@ -30,7 +31,7 @@ from archlint.plugin import (
     quoted_edit,
     stated,
 )
-from archlint.common.time_units import HOUR
+lazy from archlint.analysis.operations.recovery_times import rebuild_time
 
 
 def remedy_for_region(point: SinglePoint, severity: Severity, analyses: Analyses) -> Remedy:
@@ -65,8 +66,6 @@ def remedy_for_region(point: SinglePoint, severity: Severity, analyses: Analyses
 
 def _example_of_rto(store: Datastore, analyses: Analyses) -> str:
     """Return a typical time to rebuild in another region, or the total of its declared steps if that is longer."""
-    from archlint.analysis.operations.recovery_times import rebuild_time
-
     return round_up(max(4 * HOUR, rebuild_time(store, analyses.geography)), "s").text
 
 

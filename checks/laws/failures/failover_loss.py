@@ -46,6 +46,13 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import Broker, Cache
+lazy from archlint.analysis.capabilities.guaranteed import missing
+lazy from archlint.analysis.capabilities.unreplicated_commits import (
+    gap_in_default_write_concern,
+    gap_in_synchronous_replication,
+)
+lazy from archlint.checks.fixes.spare_replicas import advise_spare_replica_first
+lazy from archlint.checks.laws.failures.local_acknowledgements import local_acknowledgement_findings
 
 
 def _must_keep_writes(store: Store) -> bool:
@@ -188,8 +195,6 @@ def _synchronous_replication_findings(store: Store, lossy_failures: list[str], a
     if finding := _unreplicated_commits_finding(store, analyses):
         yield finding
     if rpo_of(store, "zone") is not None:
-        from archlint.checks.laws.failures.local_acknowledgements import local_acknowledgement_findings
-
         yield from local_acknowledgement_findings(store, lossy_failures, analyses)
 
 
@@ -197,20 +202,12 @@ def _unreplicated_commits_finding(store: Store, analyses: Analyses) -> Finding |
     """Return a finding if the RPO is 0, but a setting lets the primary acknowledge writes without its standby."""
     if rpo_of(store, "instance") != 0:
         return None
-    from archlint.analysis.capabilities.guaranteed import missing  # imported lazily, as few datastores need these
-    from archlint.analysis.capabilities.unreplicated_commits import (
-        gap_in_default_write_concern,
-        gap_in_synchronous_replication,
-    )
-
     gap = gap_in_synchronous_replication(store, analyses) or gap_in_default_write_concern(store, analyses)
     if gap is None:
         return None
     crash_gap = missing(store, "DurableWrite", "writes", analyses)
     if crash_gap is not None and crash_gap.said is not None and crash_gap.key == gap.key:
         return None  # the same declared setting also loses writes in a crash, which PRM140 reports
-    from archlint.checks.fixes.spare_replicas import advise_spare_replica_first
-
     return Finding(
         at=store,
         field="replication" if gap.is_default else gap.field,

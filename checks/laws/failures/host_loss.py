@@ -15,6 +15,7 @@ from archlint.analysis.usage.node_pools import Room, most_nodes, nodes_with_room
 from archlint.analysis.usage.resources import usages
 from archlint.analysis.usage.survivors import copies_in_zones, has_host_per_zone
 from archlint.checks.fixes.node_counts import edit_nodes
+from archlint.common.records import replace
 from archlint.fix import named_edit
 from archlint.plugin import (
     INFO,
@@ -31,7 +32,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
 from archlint.system.naming import instance_label
 
 _UNITS = {"memory": "B", "cpu": ""}

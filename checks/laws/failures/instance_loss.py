@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds
@@ -39,9 +38,9 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.naming import instance_label
-
-if TYPE_CHECKING:
-    from archlint.analysis.host_losses import HostLoss
+lazy from archlint.analysis.host_losses import HostLoss, host_losses, shared_host_losses
+lazy from archlint.checks.fixes.node_counts import survive_host_loss
+lazy from archlint.checks.laws.failures.host_loss import room_findings, total_loss_findings
 
 
 def _may_lack_spare_capacity(component: Component) -> bool:
@@ -124,14 +123,10 @@ def no_capacity_after_instance_loss(component: Component, analyses: Analyses) ->
     healthy = usages(component, analyses.load, analyses.latencies)
     has_guests = is_platform(component)
     if _is_hosted(component) and not keeps_data(component):  # LAW152 checks the members of a store
-        from archlint.checks.laws.failures.host_loss import total_loss_findings
-
         yield from total_loss_findings(component, analyses)
     if not healthy and not has_guests:
         raise NotApplicable  # LAW130 asks for the same fields
     if has_guests:
-        from archlint.checks.laws.failures.host_loss import room_findings
-
         yield from room_findings(component, analyses)
     if may_lack_spare_instance(component):
         overloads = shortages(healthy, analyses.load, ONE_INSTANCE)
@@ -151,9 +146,6 @@ def _worst_to_report(component: Component, overloads: list[Shortage], analyses: 
 
 def _host_findings(guest: Component, healthy: list[Usage], analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding for each host whose loss takes several of the guest's instances and overloads the rest."""
-    from archlint.analysis.host_losses import shared_host_losses
-    from archlint.checks.fixes.node_counts import survive_host_loss
-
     for loss in shared_host_losses(guest, analyses):
         worst = _worst_to_report(guest, loss.shortages(healthy, analyses), analyses)
         if worst is not None:
@@ -233,9 +225,6 @@ def _remedy_on_host(component: Component, resources: list[Usage], analyses: Anal
     """Return the fix for a component on a node pool, where added replicas may share a node; otherwise None."""
     if not _is_hosted(component):
         return None
-    from archlint.analysis.host_losses import host_losses
-    from archlint.checks.fixes.node_counts import survive_host_loss
-
     loss = min(host_losses(component, analyses), key=lambda loss: loss.nodes, default=None)
     return None if loss is None else survive_host_loss(loss, resources, analyses)
 

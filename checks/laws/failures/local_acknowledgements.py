@@ -11,6 +11,7 @@ from archlint.analysis.availability.survival import REACH
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.plugin import WARNING, Evidence, Finding, Iterator, Known, Related, Unknown, given, show, stated
 from archlint.system.elements import NONE
+lazy from archlint.checks.fixes.acknowledgements import advise_acknowledgement_elsewhere, describe_local_acknowledgement
 
 
 def local_acknowledgement_findings(store: Store, reported: Collection[str], analyses: Analyses) -> Iterator[Finding]:
@@ -42,8 +43,6 @@ def _breaks_rpo(store: Store, local: LocalAcknowledgement) -> bool:
 
 
 def _finding(store: Store, local: LocalAcknowledgement) -> Finding:
-    from archlint.checks.fixes.acknowledgements import advise_acknowledgement_elsewhere, describe_local_acknowledgement
-
     rpo = given(rpo_of(store, local.kind))
     return Finding(
         at=store,

@@ -6,6 +6,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.planes import Crossing, is_control, recovery_of
 from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.replication.failover import coordinates
+from archlint.common.records import replace
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -27,7 +28,6 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
-from archlint.common.records import replace
 from archlint.system.naming import name_flows
 
 

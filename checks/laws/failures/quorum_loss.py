@@ -40,6 +40,7 @@ from archlint.plugin import (
     need,
     show,
 )
+lazy from archlint.checks.laws.failures.host_loss import quorum_findings
 
 
 def _may_need_a_quorum(component: Component) -> bool:
@@ -120,8 +121,6 @@ def quorum_lost_with_a_domain(component: Component, analyses: Analyses) -> Itera
     if not is_own(component) or not failures.is_used(component) or not isinstance(replicas, Known):
         raise NotApplicable
     if getattr(component.host.spec, "runs_on", None):
-        from archlint.checks.laws.failures.host_loss import quorum_findings
-
         yield from quorum_findings(component, analyses)
     quorum = election_of(replicas.value)
     # Check only real quorums, which need several members but not all of them.

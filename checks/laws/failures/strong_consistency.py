@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, exceeds
 from archlint.analysis.ownership import calls_of_teams
@@ -30,9 +28,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-
-if TYPE_CHECKING:
-    from archlint.analysis.replication.strong_writes import StrongWrite
+lazy from archlint.analysis.replication.strong_writes import StrongWrite, StrongWrites
 
 
 @check("LAW012", "cross-region-strong-consistency-budget", severity=ERROR, mentions=("topology",), harm=2, when=4)
@@ -100,8 +96,6 @@ def cross_region_strong_consistency_budget(store: Datastore, analyses: Analyses)
     is_weak = not writes_wait and stated(store.spec, "consistency") not in (None, *STRONG)
     if not analyses.geography.spans_regions(store.system) or not calls or is_weak:
         raise NotApplicable
-    from archlint.analysis.replication.strong_writes import StrongWrite, StrongWrites
-
     writes = StrongWrites(store, analyses.geography, analyses.objectives)
     if not writes.has_places:
         raise Unknown("zones")

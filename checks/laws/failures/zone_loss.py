@@ -13,6 +13,7 @@ from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.resources import shortages
 from archlint.analysis.usage.survivors import ONE_INSTANCE, Scenario, ZonesDown
 from archlint.checks.fixes.replica_counts import edit_instances
+from archlint.common.records import replace
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -31,7 +32,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
 from archlint.system.naming import instance_label
 
 

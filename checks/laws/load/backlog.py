@@ -28,6 +28,7 @@ from archlint.analysis.work_outages import arrival_rate, catch_up_after_outage, 
 from archlint.checks.findings.nominal_exposure import nominal_evidence
 from archlint.checks.fixes.alternatives import with_step_in_each
 from archlint.checks.fixes.replica_counts import add_consumers
+from archlint.common.records import dataclass, replace
 from archlint.fix import in_lower_case
 from archlint.plugin import (
     INFO,
@@ -53,7 +54,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass, replace
 
 MAX_CATCH_UP_MULTIPLE = 4.0
 """How many times as long as the outage catching up may take.

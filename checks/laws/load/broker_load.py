@@ -29,6 +29,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+lazy from archlint.analysis.load.connections.network_use import in_flight, new_connections
 
 _UNITS = {"capacity.rate": "/s", "capacity.throughput": "B/s"}
 _LESS_LOAD = {"capacity.rate": "batch several events into one message", "capacity.throughput": "compress the messages"}
@@ -77,8 +78,6 @@ def busy_link(network: Network, analyses: Analyses) -> Iterator[Finding]:
 
 def busy_connections(network: Network, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if the network is near its limit of requests in flight, or of new connections."""
-    from archlint.analysis.load.connections.network_use import in_flight, new_connections
-
     for field, usage_of, unit, resource, alternative in (
         ("capacity.concurrency", in_flight, "", "requests in flight", "reduce backend latency"),
         ("capacity.new_connections", new_connections, "/s", "new connections", "reuse connections"),

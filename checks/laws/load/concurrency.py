@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
@@ -23,6 +22,7 @@ from archlint.analysis.values import stated as value_of
 from archlint.checks.findings.counts import show_all
 from archlint.checks.fixes.outboxes import advise_outbox
 from archlint.checks.fixes.timeouts import healthy_calls_must_fit, timeout_advice
+from archlint.common.records import replace
 from archlint.fix import joined
 from archlint.plugin import (
     ERROR,
@@ -53,12 +53,10 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
 from archlint.system.implied_calls import to_broker
 from archlint.system.naming import name_targets
-
-if TYPE_CHECKING:
-    from archlint.analysis.cascades.occupancy import Occupancy
+lazy from archlint.analysis.cascades.occupancy import Demand, Occupancy, occupancy_if_hanging
+lazy from archlint.checks.fixes.bulkhead_sizes import fewest_at_peak, limit_waiting
 
 _SHORTEST_POOL_WAIT = 0.01
 _LONGEST_POOL_WAIT = 1.0
@@ -170,8 +168,6 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
     available = workers_each * count
     if not available or not exceeds(rate * timeout, available):
         return
-    from archlint.checks.fixes.bulkhead_sizes import fewest_at_peak
-
     has_other_requests = exceeds(analyses.load.at_least(service), rate)
     limit = at_most(available / rate, "s")
     # The advice leaves workers for other requests, even with the fewest instances.
@@ -313,8 +309,6 @@ def _slow_shard_note(call: Call, waiting: float, free: float) -> str:
 
 def _occupancy_if_slow(calls: list[Call], count: int, analyses: Analyses) -> Occupancy:
     """Return how the caller's workers are used if these calls hang, as `archlint impact --slow` computes it."""
-    from archlint.analysis.cascades.occupancy import Demand, occupancy_if_hanging
-
     times = ((call, time_waited(call, analyses.retries)) for call in calls)
     waiting = {call: time.value for call, time in times if isinstance(time, Known)}
     service = calls[0].caller
@@ -343,8 +337,6 @@ def _describe_waiting(call: Call, usage: Occupancy, waiting: float, calculation:
 
 def _slow_call_remedy(calls: list[Call], clears: Iterable[Clear], analyses: Analyses, *, hurts_others: bool) -> Remedy:
     """Return the advice for the first of the calls to one target: a bulkhead, a shorter wait or a circuit breaker."""
-    from archlint.checks.fixes.bulkhead_sizes import fewest_at_peak, limit_waiting
-
     call = calls[0]
     # The finding assumes the most instances at peak, but the advice must also work with the fewest.
     count = fewest_at_peak(call.caller, analyses)

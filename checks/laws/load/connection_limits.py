@@ -24,6 +24,7 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import server_of
 from archlint.checks.fixes.pool_sizes import MAX_NAMED, add_pooler, fewer_connections, least_size, takes_a_pooler
 from archlint.checks.fixes.purposes import WITHIN_CONNECTION_LIMIT
+from archlint.common.records import replace
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -48,7 +49,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
+lazy from archlint.checks.fixes.connection_limits import raise_connection_limit
 
 _SPARE = 1
 """The connections that a fix leaves free even when all pools are full, so that an administrator can connect."""
@@ -320,8 +321,6 @@ def _connection_remedy(server: Component, pools: list[Pool], limit: ConnectionLi
 
 
 def _raise_limit(server: Component, limit: ConnectionLimit, connections: int, analyses: Analyses) -> Remedy:
-    from archlint.checks.fixes.connection_limits import raise_connection_limit
-
     return raise_connection_limit(server, limit, connections / max(1, limit.parts), analyses)
 
 

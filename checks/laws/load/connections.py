@@ -13,6 +13,7 @@ from archlint.analysis.technology import does
 from archlint.analysis.timing.balancers import as_balancer
 from archlint.analysis.timing.proxies import idle_timeout
 from archlint.analysis.timing.retry_policy import is_retried, retried_on
+from archlint.common.records import dataclass
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -38,7 +39,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass
 from archlint.system.implied_calls import way_in
 from archlint.system.naming import name_element, name_targets
 

@@ -27,6 +27,7 @@ from archlint.analysis.timing.slow_targets import TooLong, Work, rounds, time_he
 from archlint.checks.findings.harms import NARROW
 from archlint.checks.fixes.alternatives import passed_deadline
 from archlint.checks.fixes.timeouts import timeout_advice
+from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -51,7 +52,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
 from archlint.system.implied_calls import way_in, ways_in
 from archlint.system.naming import name_targets
 

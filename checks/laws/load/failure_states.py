@@ -16,6 +16,7 @@ from archlint.analysis.orchestration import is_scheduled
 from archlint.checks.fixes.alternatives import advise_higher_limit, quoted_on_each
 from archlint.checks.fixes.replica_counts import scale_to
 from archlint.checks.fixes.timeouts import with_margin
+from archlint.common.records import replace
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
     ERROR,
@@ -42,7 +43,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
+lazy from archlint.checks.laws.load.unused_fallbacks import is_only_fallback_of, removal_of
 
 
 def _may_take_over(component: Component) -> bool:
@@ -226,8 +227,6 @@ def _advise_default_answer(component: Component, lost: Component) -> Remedy:
     calls = [call for call in lost.incoming_calls if any(call.fallbacks)]
     if not calls:
         return ""
-    from archlint.checks.laws.load.unused_fallbacks import is_only_fallback_of, removal_of
-
     degrade = quoted_on_each("fallback: {use: degrade}", calls, replaces=True)
     advice = "Fall back to a default response (" + degrade + f" on the call to '{lost.label}')"
     # A declared `load` implies users outside the manifest, so don't advise removing the component.

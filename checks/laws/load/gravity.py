@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
 from archlint.analysis.geography.transfer import Moved, Transfer, replicated_by
 from archlint.analysis.requests.objectives import LATENCY_GOALS
 from archlint.checks.findings.default_round_trips import with_default_round_trips
+from archlint.common.records import dataclass
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -32,11 +32,8 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass
 from archlint.system.naming import name_targets
-
-if TYPE_CHECKING:
-    from archlint.analysis.geography.round_trips import Request, Trip
+lazy from archlint.analysis.geography.round_trips import Request, Trip, promises_a_latency, requests_of, trips_of
 
 NAMED = 4
 """How many further transfers a finding lists as related places."""
@@ -284,8 +281,6 @@ def chatty_across_regions(service: Service, analyses: Analyses) -> Iterator[Find
     geography = analyses.geography
     if not geography.spans_regions(service.system):
         raise NotApplicable
-    from archlint.analysis.geography.round_trips import promises_a_latency, requests_of, trips_of
-
     trips, missing = trips_of(service, geography)
     requests = list(requests_of(service, trips, geography)) if trips or missing else []
     if late_requests := _late_requests_by_call(requests):
@@ -318,8 +313,6 @@ def _late_requests_by_call(requests: Iterable[Request]) -> dict[Call, Request]:
 
 def _slow_chain_finding(service: Service, analyses: Analyses) -> Finding | None:
     """Return the finding that round trips along a chain of services take too long, or None."""
-    from archlint.analysis.geography.round_trips import requests_of, trips_of
-
     chains = analyses.call_chains
     geography = analyses.geography
     late_requests = _late_requests(

@@ -13,6 +13,7 @@ from archlint.analysis.load.overload.surge_paths import request_edges
 from archlint.analysis.load.overload.surges import STARTING, Herd, Reached, herds_of, needed_by, reached_by
 from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.timing.retry_policy import thins_out, try_limit
+from archlint.common.records import replace
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -33,7 +34,6 @@ from archlint.plugin import (
     is_stated,
     show,
 )
-from archlint.common.records import replace
 
 DEFAULT_WAIT = 5.0
 """Seconds that a caller without a timeout waits for its first response. After that, its user gives up."""

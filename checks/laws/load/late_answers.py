@@ -16,6 +16,7 @@ from archlint.analysis.timing.retry_policy import first_to_give_up, retries_time
 from archlint.analysis.timing.slow_targets import tries_of_slow
 from archlint.analysis.values import Known
 from archlint.checks.fixes.timeouts import timeout_advice, with_margin
+from archlint.common.records import dataclass
 from archlint.plugin import (
     WARNING,
     Call,
@@ -34,7 +35,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass
 from archlint.system.elements import Flow
 from archlint.system.implied_calls import way_in
 from archlint.system.naming import name_element, name_targets

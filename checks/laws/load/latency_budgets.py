@@ -22,6 +22,7 @@ from archlint.analysis.timing.critical_path import Path
 from archlint.analysis.timing.proxies import sidecars
 from archlint.checks.findings.default_round_trips import with_default_round_trips
 from archlint.checks.fixes.async_calls import answer_is_needed
+from archlint.common.records import replace
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -47,7 +48,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
 from archlint.system.naming import name_element, name_targets
 
 _MOST_SLOW_CALLS = 10

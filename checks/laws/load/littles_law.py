@@ -23,6 +23,7 @@ from archlint.analysis.timing.usual_times import slot_time_field, time_by_operat
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.findings.harms import overload_harm
 from archlint.checks.fixes.replica_counts import run_replicas
+from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -41,7 +42,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
 
 
 @check(

@@ -41,6 +41,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.naming import name_targets
+lazy from archlint.analysis.load.connections.poolers import server_pools
 
 HEADROOM = 0.75
 """The share of a pool in use above which bursts find no free connection."""
@@ -174,8 +175,6 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
 
 def _pooler_findings(call: Call, pooler: Network, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if all callers together need nearly or more than the connections that the pooler opens."""
-    from archlint.analysis.load.connections.poolers import server_pools
-
     size = opened_by(pooler)
     pooled_calls = next(
         (calls for calls, pool_size in server_pools(pooler) if pool_size == size and call in calls), None

@@ -22,6 +22,7 @@ from archlint.checks.laws.load.broker_load import (
     serves_nothing,
     states_capacity,
 )
+from archlint.common.records import dataclass, replace
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
     ERROR,
@@ -49,7 +50,11 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass, replace
+lazy from archlint.analysis.formulas.relief import parts_needed, share_to_answer
+lazy from archlint.analysis.formulas.scalability import instances_for_speedup
+lazy from archlint.analysis.load.partitions.hot_keys import partitions_of
+lazy from archlint.analysis.replication.writes import has_one_writer
+lazy from archlint.checks.findings.access_traits import access_traits
 
 
 def _can_have_utilisation(component: Component) -> bool:
@@ -146,9 +151,6 @@ def _rule_of(finding: Finding, component: Component, analyses: Analyses) -> str:
 
 def _has_shards(component: Component) -> bool:
     """Return whether the component divides its load among shards, even if only one is left."""
-    from archlint.analysis.load.partitions.hot_keys import partitions_of
-    from archlint.analysis.replication.writes import has_one_writer
-
     if partitions_of(component) is not None:
         return True
     # Several writers each take some of the keys, unless they are leaders that all hold the same data.
@@ -323,8 +325,6 @@ def _advise_replicas(service: Service, station: Station, analyses: Analyses) -> 
     if needed is None:
         return "Raise `replicas`"
     if serial := stated(service.spec, "capacity.serial_fraction"):
-        from archlint.analysis.formulas.scalability import instances_for_speedup
-
         needed = max(needed, instances_for_speedup(serial, station.load / station.rate_of_one / BUSY) or 0)
     return run_replicas(service, needed, station.load / station.rate_of_one, analyses.surges.at(service))
 
@@ -417,8 +417,6 @@ def _combined_load_findings(component: Component, analyses: Analyses, parts: lis
         if missing:
             raise Unknown(*missing)
         return
-    from archlint.checks.findings.access_traits import access_traits
-
     largest = max(parts, key=lambda part: part.busy)
     load_text = ", plus ".join(part.text for part in parts if part.capacity and part.load)
     clears = tuple(_clears_of_parts(component, largest, busy))
@@ -481,8 +479,6 @@ def _advise_cache_or_shards(component: Component, largest: _LoadOfKind, busy: fl
         return ""
     if not _leaves_room(utilisation_by_other_kinds, target):
         return ""
-    from archlint.analysis.formulas.relief import parts_needed, share_to_answer
-
     if largest.load_field == "load.writes":
         shards = stated(component.spec, "shards") or 1
         needed_shards = parts_needed(largest.load, allowed_load / shards)

@@ -53,8 +53,9 @@ from archlint.analysis.usage.consumers import (
 from archlint.checks.fixes.replica_counts import add_consumers, count_that_leaves, run_consumers, scale_to
 from archlint.checks.fixes.settings import quote_settings
 from archlint.checks.fixes.split_keys import with_shortfalls
-from archlint.fix import manual_step
 from archlint.common.phrases import upper_first
+from archlint.common.records import replace
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -85,8 +86,8 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
 from archlint.system.elements import AbsentOperand
+lazy from archlint.checks.laws.load.stopped_consumers import stopped_group_findings
 
 UNLIMITED, NONE = "unlimited", "none"
 
@@ -392,8 +393,6 @@ def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Ite
           events: {topics: {orders: {partitions: 24}}}
     """
     if has_no_instances(consume) and all(map(has_no_instances, sharing(consume))):
-        from archlint.checks.laws.load.stopped_consumers import stopped_group_findings
-
         yield from stopped_group_findings(consume, analyses)
         return
     lag_finding = _measured_lag_finding(consume, analyses)

@@ -21,6 +21,7 @@ from archlint.analysis.load.scaling import (
 from archlint.analysis.values import first_known, unless_undecided
 from archlint.checks.findings.counts import edit_count
 from archlint.checks.findings.harms import OUTAGE, overload_harm
+from archlint.common.records import dataclass
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -38,7 +39,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass
 
 FORMULA = "C(N) = N / (1 + alpha (N - 1) + beta N (N - 1)), peaking at sqrt((1 - alpha) / beta)"
 

@@ -32,6 +32,10 @@ from archlint.plugin import (
     show,
     stated,
 )
+lazy from archlint.analysis.formulas.relief import parts_needed
+lazy from archlint.analysis.formulas.scalability import greatest_speedup, instances_for_speedup, speedup
+lazy from archlint.analysis.load.locks import declared_rate, rate_of_holders
+lazy from archlint.analysis.load.scaling import in_cell, share_of_cell
 
 NEAR = 0.8
 """The share of the highest reachable rate above which there is little room to grow."""
@@ -102,9 +106,6 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
             load: {peak: 1200/s}
             capacity: {per_replica: 100/s, serial_fraction: 5%}
     """
-    from archlint.analysis.formulas.scalability import greatest_speedup, speedup
-    from archlint.analysis.load.scaling import in_cell, share_of_cell
-
     if stated(service.spec, "capacity.usl") is not None:
         raise NotApplicable
     if stated(service.spec, "capacity.measured") is not None:
@@ -196,8 +197,6 @@ def _over_ceiling_finding(service: Service, offered: float, when: str, ceiling: 
 
 def _serial_work_clears(service: Service, serial: float, rate: float, count: int, offered: float) -> Iterator[Clear]:
     """Yield the values that would each fix the finding: a smaller serial fraction, a lower peak or more replicas."""
-    from archlint.analysis.formulas.scalability import greatest_speedup, instances_for_speedup, speedup
-
     bound = greatest_speedup(serial)
     if count > 1:
         # This is Amdahl's law, solved for the serial fraction.
@@ -299,8 +298,6 @@ def single_writer_below_demand(store: Datastore, analyses: Analyses) -> Iterator
 
 
 def _advise_shards(store: Datastore, writes: float, capacity: float) -> Remedy:
-    from archlint.analysis.formulas.relief import parts_needed
-
     needed = parts_needed(writes, BUSY * capacity)
     if not needed:
         return "Shard the data by key"
@@ -357,8 +354,6 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
         locks:
           stock-count: {scope: row, rate: 30/s, hold: 20ms}
     """
-    from archlint.analysis.load.locks import declared_rate, rate_of_holders
-
     if stated(lock.spec, "scope") == "leader":
         raise NotApplicable
     stated_rate = stated(lock.spec, "rate")
@@ -371,8 +366,6 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
     utilisation = rate * hold
     if not exceeds(utilisation, BUSY):
         return
-    from archlint.analysis.formulas.relief import parts_needed
-
     max_hold = at_most(BUSY / rate, "s")
     max_rate = at_most(BUSY / hold, "/s")
     parts = parts_needed(utilisation, BUSY)

@@ -14,8 +14,8 @@ from archlint.analysis.technology import behaves, is_log
 from archlint.analysis.timing.library_defaults import JOB_QUEUES
 from archlint.analysis.usage.consumers import consumers_for, first_in_group
 from archlint.checks.fixes.replica_counts import more_partitions, scale_to
-from archlint.fix import joined
 from archlint.common.phrases import listed
+from archlint.fix import joined
 from archlint.plugin import ERROR, WARNING, Consume, Evidence, Finding, Related, Remedy, Trait, edit, either, show
 from archlint.system.elements import Caller, Component, Topic, given
 

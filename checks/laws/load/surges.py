@@ -60,6 +60,7 @@ from archlint.plugin import (
 )
 from archlint.system.elements import Broker, External, Network
 from archlint.system.naming import name_targets
+lazy from archlint.analysis.load.scaling import capacity_with_contention, scales_below_linear
 
 SHORT_BURST = 2.0
 """Typical queues absorb a one-second burst that takes up to this many seconds to serve."""
@@ -519,8 +520,6 @@ def _throughput_usage(component: Component, throughput: float, analyses: Analyse
 
 def _service_usage(service: Component, analyses: Analyses) -> _LimitUsage:
     """Return the share of the service's largest capacity that the peak uses, its evidence and the missing fields."""
-    from archlint.analysis.load.scaling import capacity_with_contention
-
     rate, max_replicas = need(service, estimated_rate(service), greatest(service))
     load = analyses.load.requests(service)
     offered = load.value if isinstance(load, Known) else analyses.load.at_least(service)
@@ -567,8 +566,6 @@ def _store_usage(store: Component, analyses: Analyses) -> tuple[str, _LimitUsage
 
 def _surge_replica_clears(component: Component, factor: float, analyses: Analyses) -> Iterator[Clear]:
     """Yield the number of replicas that would serve the surge, if it can be computed."""
-    from archlint.analysis.load.scaling import scales_below_linear
-
     size = scale(component)
     rate = estimated_rate(component)
     load = analyses.load.requests(component)

@@ -18,6 +18,7 @@ from archlint.analysis.load.overload.mitigations import hides_failures, hides_sl
 from archlint.analysis.requests.objectives import LatencyLimit
 from archlint.analysis.requests.units import restriction_of
 from archlint.checks.laws.load.latency_budgets import looser_objective_clears
+from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -35,7 +36,6 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
-from archlint.common.records import replace
 from archlint.system.elements import Component, Flow
 from archlint.system.naming import name_targets
 

@@ -19,8 +19,8 @@ from archlint.analysis.timing.slow_targets import time_waited
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.fixes.alternatives import disable_proxy_retries, key_edit, which_id
 from archlint.checks.fixes.timeouts import timeout_advice
-from archlint.fix import only_precautions
 from archlint.common.phrases import listed, upper_first
+from archlint.fix import only_precautions
 from archlint.plugin import (
     ERROR,
     INFO,

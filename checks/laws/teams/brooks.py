@@ -8,6 +8,7 @@ from functools import lru_cache
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import quotient
 from archlint.common.phrases import listed_names
+from archlint.common.records import dataclass
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -27,7 +28,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass
+lazy from archlint.analysis.formulas.mesh import pairs
 
 _LIST_SEPARATORS = re.compile(r"[,;|]|\s(?=@)")
 _JOINING_WORDS = re.compile(r"[&+/]|\band\b")
@@ -82,8 +83,6 @@ def team_larger_than_two_pizzas(system: System, analyses: Analyses, options: Tea
         size = stated(team.spec, "size")
         has_unknown_size = has_unknown_size or size is None
         if size is not None and size > options.most:
-            from archlint.analysis.formulas.mesh import pairs
-
             yield Finding(
                 at=team,
                 field="size",

@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cycles import Cycle, cycle_through, further_cycles
 from archlint.analysis.ownership import acts_for_a_team, calls_of_teams, is_for_all_teams
 from archlint.common.phrases import listed_names
+from archlint.common.records import dataclass, replace
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -34,7 +35,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import dataclass, replace
+lazy from archlint.checks.laws.teams.brooks import format_people
 
 NAMED = 5
 """How many places a finding names as related. The rest are counted."""
@@ -337,8 +338,6 @@ def too_many_services_for_the_team(system: System, analyses: Analyses, options: 
           checkout: {owner: team-shop}
           prices: {owner: team-shop}
     """
-    from archlint.checks.laws.teams.brooks import format_people
-
     if not system.teams or not system.services:
         raise NotApplicable
     service_counts: dict[str, int] = {}

@@ -37,10 +37,13 @@ from archlint.checks.limits.partitions.overloads import (
     TooFewValues,
 )
 from archlint.checks.limits.partitions.rates import BOUGHT, OF_ONE_QUEUE
-from archlint.fix import as_fix, in_lower_case, manual_step
-from archlint.plugin import NONE, Cache, Component, Fix, Remedy, Topic, edit, either, given, quoted_edit, stated
 from archlint.common.records import replace
 from archlint.common.time_units import MONTH, YEAR
+from archlint.fix import as_fix, in_lower_case, manual_step
+from archlint.plugin import NONE, Cache, Component, Fix, Remedy, Topic, edit, either, given, quoted_edit, stated
+lazy from archlint.analysis.limits.setting_maxima import maximum_of
+lazy from archlint.checks.limits.partition_size_fixes import repair_large_key
+lazy from archlint.checks.limits.unit_limit_fixes import hotspot_of, repair_of_unit
 
 _BUSY_LOCK = 0.7
 
@@ -183,8 +186,6 @@ def for_exceeded_rate(overload: ExceededLimit, analyses: Analyses) -> Remedy:
         # Solve for the partition count at which each partition has headroom.
         needed = given(breach.measured.relation).at(NEAR * breach.bound.amount) if breach.bound.amount else 0.0
         return _raise_partitions(overload.component, needed, analyses)
-    from archlint.checks.limits.unit_limit_fixes import hotspot_of, repair_of_unit
-
     if limit.measure == "key_call_rate":
         return either(_send_in_batches(overload.component), finer_key(hotspot_of(worst)))
     if worst.measured.busiest is not None and math.isfinite(worst.exposure):
@@ -202,8 +203,6 @@ def _worst_breach(overload: ExceededLimit, analyses: Analyses) -> Breach:
 
 def _advise_more_units(breach: Breach) -> Remedy:
     """Return advice to buy enough throughput units for a broker, or to change its tier if that sells too few."""
-    from archlint.analysis.limits.setting_maxima import maximum_of
-
     limit = breach.bound.limit
     per_unit = limit.per_key or limit.amount
     units = math.ceil(breach.measured.value / per_unit / breach.aim)
@@ -271,8 +270,6 @@ def for_too_many_shards(overload: Overload) -> Remedy:
 
 def for_large_partitions(overload: Overload, load: Load) -> Remedy:
     """Return the advice for a wide-column store whose partitions hold too much."""
-    from archlint.checks.limits.partition_size_fixes import repair_large_key
-
     data = overload.breach.measured.data if isinstance(overload, ExceededLimit) else None
     if isinstance(overload, LargePartitions):
         data = overload.data

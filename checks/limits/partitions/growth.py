@@ -20,10 +20,10 @@ from archlint.checks.findings.forecast_evidence import forecast_evidence
 from archlint.checks.fixes.shard_counts import round_shard_count
 from archlint.checks.limits.partitions.overloads import NEAR
 from archlint.checks.limits.partitions.sizes import ELASTICSEARCH, OPENSEARCH, recommended_shard_size
-from archlint.fix import manual_step
 from archlint.common.phrases import upper_first
-from archlint.plugin import Component, Datastore, Evidence, Finding, Remedy, Topic, edit, given, show, stated
 from archlint.common.records import dataclass
+from archlint.fix import manual_step
+from archlint.plugin import Component, Datastore, Evidence, Finding, Remedy, Topic, edit, given, show, stated
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

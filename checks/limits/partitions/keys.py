@@ -40,8 +40,9 @@ from archlint.checks.limits.partitions.overloads import (
     TooFewValues,
 )
 from archlint.checks.limits.partitions.serial_keys import hot_row, sticky_partition
-from archlint.plugin import Component, Topic, Unknown, need
 from archlint.common.records import replace
+from archlint.plugin import Component, Topic, Unknown, need
+lazy from archlint.analysis.formulas.skew import keys_for_even_partitions
 
 FAIR = 2.0
 """How many times the fair share of a partition its hottest key may get before the partition counts as hot."""
@@ -464,8 +465,6 @@ def too_few_values(component: Component, analyses: Analyses) -> TooFewValues | N
     Return None if it has enough, or if the fullest partition is known to have room.
     """
     values = need(component, "partition_key.cardinality") * key_of(component).split.value
-    from archlint.analysis.formulas.skew import keys_for_even_partitions
-
     partitions = partitions_of(component) or 1
     needed_values = keys_for_even_partitions(partitions)
     if values >= needed_values:

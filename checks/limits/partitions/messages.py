@@ -52,6 +52,7 @@ from archlint.checks.limits.partitions.rates import (
 )
 from archlint.checks.limits.sentences import rate_with_noun
 from archlint.common.phrases import upper_first
+from archlint.common.records import replace
 from archlint.plugin import (
     WARNING,
     Citation,
@@ -66,7 +67,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
+lazy from archlint.checks.limits.partitions.pinned_queue_findings import pinned_queue_finding
 
 _WHY_HOT = {"grows": "All new writes go to the latest key value", "cardinality": "The key has only one value"}
 _ADVICE_ON_PARTITIONS = tuple(
@@ -118,8 +119,6 @@ def _finding_by_cause(overload: Overload, severity: Severity, analyses: Analyses
         case StickyPartition():
             return _sticky_partition_finding(overload)
         case PinnedQueue(component=Topic() as topic):
-            from archlint.checks.limits.partitions.pinned_queue_findings import pinned_queue_finding
-
             return pinned_queue_finding(overload, topic, analyses)
         case SkewedKey():
             return _move_to_key_field(_skewed_key_finding(overload, severity, analyses), overload.key)

@@ -3,23 +3,21 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.plugin import Component
 from archlint.common.records import dataclass
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.comparison import Breach
-    from archlint.analysis.limits.stated_limits import Limit
-    from archlint.analysis.load.overload.surges import Rise
-    from archlint.analysis.load.partition_keys import HotKey
-    from archlint.analysis.load.partitions.busiest_units import BusiestUnit
-    from archlint.analysis.load.partitions.key_data import KeyData
-    from archlint.analysis.load.partitions.keyless_messages import StickyRun
-    from archlint.analysis.load.partitions.lanes import Lane
-    from archlint.analysis.load.partitions.pinned_queues import Cluster, Spread
-    from archlint.analysis.protections.model import Shortfall
+from archlint.plugin import Component
+lazy from archlint.analysis.limits.comparison import Breach
+lazy from archlint.analysis.limits.stated_limits import Limit
+lazy from archlint.analysis.load.overload.surges import Rise
+lazy from archlint.analysis.load.partition_keys import HotKey
+lazy from archlint.analysis.load.partitions.busiest_units import BusiestUnit
+lazy from archlint.analysis.load.partitions.key_data import KeyData
+lazy from archlint.analysis.load.partitions.keyless_messages import StickyRun
+lazy from archlint.analysis.load.partitions.lanes import Lane
+lazy from archlint.analysis.load.partitions.pinned_queues import Cluster, Spread
+lazy from archlint.analysis.protections.model import Shortfall
 
 NEAR = 0.8
 """The share of its limit above which a partition has no headroom."""

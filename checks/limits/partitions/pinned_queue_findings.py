@@ -18,8 +18,8 @@ from archlint.checks.fixes.split_keys import finer_key_than, replace_key
 from archlint.checks.limits.partitions.overloads import NEAR, PinnedQueue
 from archlint.checks.limits.sentences import rate_with_noun
 from archlint.common.phrases import upper_first
-from archlint.plugin import Evidence, Finding, Remedy, Topic, edit, either, given, quoted_edit, show, stated
 from archlint.common.records import replace
+from archlint.plugin import Evidence, Finding, Remedy, Topic, edit, either, given, quoted_edit, show, stated
 
 _MOST_PARTS = 1024
 """The search for a split ends here. More queues than this are no practical advice."""

@@ -12,8 +12,8 @@ from archlint.analysis.load.partitions.pinned_queues import Cluster, cluster_of,
 from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.technology import limits_in_plan
 from archlint.checks.limits.partitions.overloads import NEAR, PinnedQueue
-from archlint.plugin import Component, Topic, Unknown, stated
 from archlint.common.records import replace
+from archlint.plugin import Component, Topic, Unknown, stated
 
 
 def pinned_queue(topic: Topic, server: Component, analyses: Analyses) -> PinnedQueue | None:

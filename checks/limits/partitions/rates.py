@@ -15,8 +15,8 @@ from archlint.analysis.load.partitions.lanes import Lane, stated_throughput
 from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.requests.links import is_dead_letter
 from archlint.checks.limits.partitions.overloads import NEAR, ExceededLimit, TooFewPartitions, exceeded_limit
-from archlint.plugin import Component, NotApplicable, Topic, Unknown, given
 from archlint.common.records import replace
+from archlint.plugin import Component, NotApplicable, Topic, Unknown, given
 
 OF_ONE_KEY = frozenset(
     {

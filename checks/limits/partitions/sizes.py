@@ -13,8 +13,8 @@ from archlint.analysis.load.partitions.key_data import largest_shard, largest_va
 from archlint.analysis.settings.meanings import bytes_in, setting_for
 from archlint.analysis.technology import release_of, runs_on_one_of
 from archlint.checks.limits.partitions.overloads import LargePartitions, Overload, TooLittleHeap, exceeded_limit
-from archlint.plugin import Datastore, NotApplicable, Unknown, need, stated
 from archlint.common.records import replace
+from archlint.plugin import Datastore, NotApplicable, Unknown, need, stated
 
 ELASTICSEARCH = frozenset({"elasticsearch"})
 OPENSEARCH = frozenset({"opensearch"})

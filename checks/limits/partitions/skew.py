@@ -9,6 +9,7 @@ from archlint.analysis.load.partitions.row_locks import locks_rows
 from archlint.checks.limits.partitions.keys import overloads_by_hot_keys, too_few_values
 from archlint.checks.limits.partitions.severities import severity_of
 from archlint.plugin import ERROR, INFO, WARNING, Component, Finding, Iterator, Rise, Trait, check, stated
+lazy from archlint.checks.limits.partitions.messages import finding_of, finding_of_other_key
 
 
 def may_have_hotspot(component: Component) -> bool:
@@ -128,12 +129,8 @@ def hot_partition(component: Component, analyses: Analyses) -> Iterator[Finding]
             capacity: {reads: 16k/s, writes: 16k/s}
     """
     if key_name_mismatch := shortfall_of_name(component):
-        from archlint.checks.limits.partitions.messages import finding_of_other_key
-
         yield finding_of_other_key(component, key_name_mismatch)
     for overload in overloads_by_hot_keys(component, analyses):
-        from archlint.checks.limits.partitions.messages import finding_of
-
         yield finding_of(overload, severity_of(overload), analyses)
 
 
@@ -196,6 +193,4 @@ def partition_key_cardinality_too_low(component: Component, analyses: Analyses) 
           orders: {shards: 32, partition_key: {name: customer, cardinality: 2M}}
     """
     if overload := too_few_values(component, analyses):
-        from archlint.checks.limits.partitions.messages import finding_of
-
         yield finding_of(overload, severity_of(overload), analyses)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.technology import LIMIT_KEYS, behaves, may_have_limits
 from archlint.analysis.values import unless_undecided
@@ -21,9 +19,11 @@ from archlint.plugin import (
     Trait,
     check,
 )
-
-if TYPE_CHECKING:
-    from archlint.checks.limits.partitions.overloads import Overload
+lazy from archlint.checks.limits.partitions.messages import finding_of
+lazy from archlint.checks.limits.partitions.overloads import Overload
+lazy from archlint.checks.limits.partitions.pinned_queues import pinned_queue
+lazy from archlint.checks.limits.partitions.rates import exceeded_rates
+lazy from archlint.checks.limits.partitions.severities import severity_of
 
 
 def may_have_partitions(component: Component) -> bool:
@@ -153,25 +153,16 @@ def partition_rate(component: Component, analyses: Analyses) -> Iterator[Finding
             records: 80M
             partition_key: {name: order, hottest: 1%}
     """
-    # Import lazily, because every run loads this module and few need the analysis.
-    from archlint.checks.limits.partitions.severities import severity_of
-
     for overload in _overloads(component, analyses):
-        from archlint.checks.limits.partitions.messages import finding_of
-
         yield finding_of(overload, severity_of(overload), analyses)
 
 
 def _overloads(component: Component, analyses: Analyses) -> Iterator[Overload]:
     """Yield the overload of the node that serves a queue, and the provider's limits that are exceeded."""
-    from archlint.checks.limits.partitions.rates import exceeded_rates
-
     server = _pinning_server(component)
     if server is None or not isinstance(component, Topic):
         yield from exceeded_rates(component, analyses)
         return
-    from archlint.checks.limits.partitions.pinned_queues import pinned_queue
-
     with unless_undecided():  # most of these brokers have no documented rate
         yield from exceeded_rates(component, analyses)
     if overload := pinned_queue(component, server, analyses):

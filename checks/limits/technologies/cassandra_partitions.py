@@ -10,8 +10,8 @@ from archlint.checks.limits.partitions.fixes import for_large_partitions
 from archlint.checks.limits.partitions.messages import finding_of
 from archlint.checks.limits.partitions.severities import severity_of
 from archlint.checks.limits.partitions.sizes import beyond_documented_size, large_partitions
-from archlint.plugin import ERROR, Component, Datastore, Finding, check
 from archlint.common.records import replace
+from archlint.plugin import ERROR, Component, Datastore, Finding, check
 
 NAMES = frozenset({"cassandra", "scylladb"})
 

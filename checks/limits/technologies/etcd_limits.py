@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.quorums import crashes_tolerated as crashes_survived
@@ -13,6 +12,7 @@ from archlint.analysis.settings.configuration import size
 from archlint.analysis.technology import runs_on_one_of
 from archlint.analysis.values import Unknown
 from archlint.checks.fixes.settings import set_settings
+from archlint.common.records import replace
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -30,11 +30,9 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.analysis.limits.comparison import Breach
-    from archlint.analysis.limits.stated_limits import Bound
+lazy from archlint.analysis.limits.comparison import Breach
+lazy from archlint.analysis.limits.stated_limits import Bound
+lazy from archlint.checks.limits.limit_findings import bare_value, figure_of, finding_of, source_of
 
 NAMES = frozenset({"etcd"})
 
@@ -152,8 +150,6 @@ def _recommended_member_limit(store: Datastore, analyses: Analyses) -> Bound | N
 
 
 def _citation_of(advice: Bound | None) -> Citation | None:
-    from archlint.checks.limits.limit_findings import source_of
-
     return None if advice is None else source_of(advice)
 
 
@@ -239,8 +235,6 @@ def etcd_database_size(store: Datastore, analyses: Analyses) -> Iterator[Finding
 
 def _database_size_finding(breach: Breach, analyses: Analyses) -> Finding:
     """Return the finding of LIM002 or LIM004 for this breach, with a remedy that is specific to etcd."""
-    from archlint.checks.limits.limit_findings import bare_value, figure_of, finding_of
-
     rejects_writes = breach.level == "quota"
     finding = finding_of(breach, analyses.today)
     size = figure_of(breach, breach.measured.value)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
@@ -27,6 +26,7 @@ from archlint.analysis.timing.slow_targets import SlowTargets, time_held
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.fixes.alternatives import quoted_on_each, with_alternative
 from archlint.checks.fixes.timeouts import EXECUTION, UPSTREAM, NewTimeouts, healthy_calls_must_fit, timeout_advice
+from archlint.common.records import NamedTuple, replace
 from archlint.fix import capitalised, manual_step
 from archlint.plugin import (
     ERROR,
@@ -57,11 +57,18 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import NamedTuple, replace
 from archlint.system.naming import name_element, name_targets
-
-if TYPE_CHECKING:  # at run time, these are only imported if a manifest names a technology
-    from archlint.analysis.limits.stated_limits import Bound
+lazy from archlint.analysis.limits.stated_limits import Bound
+lazy from archlint.checks.fixes.async_calls import answer_is_needed
+lazy from archlint.checks.limits.limit_findings import (
+    can_be_raised,
+    field_of,
+    finding_of,
+    how_to_raise,
+    note_on_plan,
+    source_of,
+    target_of,
+)
 
 _WaitTimes = list[tuple[Known[float] | Unknown, Call]]
 
@@ -201,8 +208,6 @@ def _earliest_cutoff(component: Component, measure: str, analyses: Analyses) -> 
 
 
 def _cutoff_from_limit(bound: Bound) -> _Cutoff:
-    from archlint.checks.limits.limit_findings import source_of
-
     declaring_field = bound.said
     basis = "stated" if declaring_field else bound.limit.kind
     return _Cutoff(bound.amount, declaring_field, basis, source_of(bound), bound.limit.source.url or "")
@@ -210,15 +215,6 @@ def _cutoff_from_limit(bound: Bound) -> _Cutoff:
 
 def _documented_limit_findings(component: Component, measure: str, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding for each piece of work that usually takes longer than a documented limit allows."""
-    from archlint.checks.limits.limit_findings import (
-        can_be_raised,
-        field_of,
-        finding_of,
-        how_to_raise,
-        note_on_plan,
-        target_of,
-    )
-
     comparison = analyses.measures.compare(component)
     if comparison is None:
         return
@@ -411,8 +407,6 @@ def _advise_shorter_wait(call: Call, cutoff: _Cutoff, if_too_short: str, analyse
     if slowest < time_for_call:
         deadline = NewTimeouts(_advise_deadline(call, time_for_call), advice.caveat([call]))
         return either(deadline.explained("", if_too_short))
-
-    from archlint.checks.fixes.async_calls import answer_is_needed
 
     reason = f"it takes up to {show(slowest, 's')} to respond"
     if answer_is_needed(call) or not call.writes:

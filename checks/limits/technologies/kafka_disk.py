@@ -10,6 +10,8 @@ from archlint.analysis.load.instances import greatest
 from archlint.analysis.load.partitions.hot_keys import hot_key
 from archlint.analysis.technology import states_technology
 from archlint.checks.fixes.purposes import WITHIN_LIMIT
+from archlint.common.records import NamedTuple
+from archlint.common.time_units import DAY
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -33,8 +35,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import NamedTuple
-from archlint.common.time_units import DAY
 
 NEAR = 0.8
 """The share of the disk above which no broker has room for the partitions of another broker."""

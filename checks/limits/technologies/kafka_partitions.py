@@ -29,6 +29,9 @@ from archlint.plugin import (
     show,
     stated,
 )
+lazy from archlint.checks.limits.partitions.messages import finding_of
+lazy from archlint.checks.limits.partitions.rates import too_few_partitions
+lazy from archlint.checks.limits.partitions.severities import severity_of
 
 CONSUMERS = "consumers_per_partition"
 
@@ -235,11 +238,5 @@ def kafka_partition_throughput(topic: Topic, analyses: Analyses) -> Iterator[Fin
     """
     if not keeps_partitions(topic, analyses) and not _states_throughput(topic):
         raise NotApplicable
-    # Import lazily, because every run loads this module and few need the analysis.
-    from archlint.checks.limits.partitions.rates import too_few_partitions
-
     if overload := too_few_partitions(topic, analyses):
-        from archlint.checks.limits.partitions.messages import finding_of
-        from archlint.checks.limits.partitions.severities import severity_of
-
         yield finding_of(overload, severity_of(overload), analyses)

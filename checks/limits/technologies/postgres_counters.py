@@ -24,6 +24,8 @@ from archlint.analysis.limits.forecasts import forecast_for
 from archlint.analysis.technology import is_postgresql
 from archlint.checks.findings.forecast_evidence import forecast_evidence
 from archlint.checks.limits.counters import NEAR, Times, finding_of
+from archlint.common.records import dataclass, replace
+from archlint.common.time_units import DAY, MONTH
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -37,8 +39,6 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
-from archlint.common.records import dataclass, replace
-from archlint.common.time_units import DAY, MONTH
 
 
 @dataclass(frozen=True, slots=True)

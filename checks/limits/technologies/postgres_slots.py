@@ -10,8 +10,10 @@ from archlint.analysis.limits.measures.members import change_readers
 from archlint.analysis.settings.configuration import size, time
 from archlint.analysis.technology import does, is_postgresql
 from archlint.checks.fixes.wal_limits import KEPT, KEPT_SINCE, free_disk_bytes, is_too_old_for_limit, set_wal_limit
-from archlint.fix import manual_step
 from archlint.common.phrases import listed_names
+from archlint.common.records import replace
+from archlint.common.time_units import MINUTE
+from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -25,8 +27,6 @@ from archlint.plugin import (
     check,
     show,
 )
-from archlint.common.records import replace
-from archlint.common.time_units import MINUTE
 
 FORGOTTEN = "idle_replication_slot_timeout"
 

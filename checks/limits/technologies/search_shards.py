@@ -9,6 +9,7 @@ from archlint.analysis.technology import runs_on_one_of
 from archlint.checks.limits.partitions.severities import severity_of
 from archlint.checks.limits.partitions.sizes import ELASTICSEARCH, OPENSEARCH, overloads_of_search
 from archlint.plugin import ERROR, Component, Datastore, Finding, check
+lazy from archlint.checks.limits.partitions.messages import finding_of
 
 NAMES = ELASTICSEARCH | OPENSEARCH
 
@@ -75,6 +76,4 @@ def elasticsearch_shard_size_or_count(store: Datastore, analyses: Analyses) -> I
           products: {technology: elasticsearch@8, nodes: 6, size: 2TB, shards: 48, replication: {factor: 2}}
     """
     for overload in overloads_of_search(store, analyses):
-        from archlint.checks.limits.partitions.messages import finding_of
-
         yield finding_of(overload, severity_of(overload), analyses)

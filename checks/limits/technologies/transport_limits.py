@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
@@ -18,9 +17,8 @@ from archlint.plugin import (
     Unknown,
     check,
 )
-
-if TYPE_CHECKING:  # at run time, these are only imported if a manifest names a technology
-    from archlint.analysis.limits.comparison import Breach, Comparison
+lazy from archlint.analysis.limits.comparison import Breach, Comparison
+lazy from archlint.checks.limits.technologies.transport_findings import finding_of
 
 SIZES = ("message_size", "request_size", "response_size", "async_request_size")
 """Measures of what is sent in one piece."""
@@ -100,8 +98,6 @@ def message_over_transport_limit(component: Component, analyses: Analyses) -> It
     if not compared and not missing:
         raise NotApplicable
     for breaches in _group_by_message(breach for breach in compared if exceeds(breach.exposure, 1)):
-        from archlint.checks.limits.technologies.transport_findings import finding_of
-
         yield finding_of(breaches)
     if missing:
         raise Unknown(*missing)

@@ -35,6 +35,9 @@ from archlint.plugin import (
     show,
     stated,
 )
+lazy from archlint.analysis.duplicates.timers import verdict_of_scheduler_locks
+lazy from archlint.analysis.operations.probes import start_of
+lazy from archlint.analysis.protections.model import Protection
 
 LONG_MIGRATION = 120.0
 """Seconds. A rule of thumb: an index on a large table takes longer."""
@@ -94,10 +97,6 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
     """
     if not service.spec.singleton:
         return
-    # Imported late, because few systems have a singleton.
-    from archlint.analysis.duplicates.timers import verdict_of_scheduler_locks
-    from archlint.analysis.protections.model import Protection
-
     lock_verdict = verdict_of_scheduler_locks(service, analyses)
     if isinstance(lock_verdict, Protection):
         return
@@ -339,8 +338,6 @@ def _unordered_migration_finding(service: Service) -> Finding:
 
 def _probe_kills_migration_finding(service: Service, analyses: Analyses) -> Finding | None:
     """Return a finding if a probe can restart an instance while it migrates the database at its start."""
-    from archlint.analysis.operations.probes import start_of
-
     start = start_of(service, scheduled=is_scheduled(service, analyses.knowledge))
     if not stated(service.spec, "deploy.migrates_under_probes") or not isinstance(start, Known):
         return None

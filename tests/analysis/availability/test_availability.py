@@ -15,11 +15,11 @@ from hypothesis import strategies as st
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.flow_availability import FlowAvailability
 from archlint.analysis.formulas import structure
+from archlint.common.time_units import YEAR
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.workspace import link
 from archlint.testing import lint
-from archlint.common.time_units import YEAR
 
 KNOWLEDGE = Catalogue()
 Data = dict[str, Any]

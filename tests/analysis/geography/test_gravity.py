@@ -13,11 +13,11 @@ from archlint.analysis.geography.gravity import GB, Geography, commit_time, sequ
 from archlint.analysis.geography.transfer import Transfers
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.values import Known
+from archlint.common.time_units import MONTH
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.elements import System
 from archlint.system.workspace import link
-from archlint.common.time_units import MONTH
 
 WORLD = """
 topology:

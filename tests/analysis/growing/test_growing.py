@@ -12,6 +12,7 @@ import pytest
 from archlint.analysis.formulas.onset import crossing, onset
 from archlint.analysis.formulas.polyline import Polyline
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
+from archlint.common.records import replace
 from archlint.compat.supplies import supplies
 from archlint.compat.unused import too_few_from
 from archlint.engine.loading import load_workspace
@@ -23,7 +24,6 @@ from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.manifest.text.reader import read
 from archlint.manifest.validation import validate
 from archlint.queries.bottlenecks import RESOURCES
-from archlint.common.records import replace
 from benchmarks.busy_manifests import busy
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"

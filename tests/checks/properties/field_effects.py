@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.operations.outage_timeline import timeline
+from archlint.common.records import replace
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.questions.missing_users import missing_users_of
 from archlint.engine.registration import load_registry
@@ -34,7 +35,6 @@ from archlint.queries.obligations.answer import rows
 from archlint.queries.obligations.claims import obligations
 from archlint.queries.runbook.pages import pages
 from archlint.queries.slo import objectives
-from archlint.common.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.testing import TODAY, whole
 from tests.support.checks.additions import SCHEMA, Route

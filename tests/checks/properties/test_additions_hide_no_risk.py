@@ -22,6 +22,7 @@ import pytest
 import yaml
 
 from archlint.analysis.protections.listing import BY_RISK, protections_of
+from archlint.common.records import replace
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
@@ -34,7 +35,6 @@ from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import TreeCopy
 from archlint.manifest.validation import Known
 from archlint.plugin import ERROR, INFO, WARNING
-from archlint.common.records import replace
 from archlint.testing import TODAY, whole
 from tests.support.checks.additions import (
     OF_STRUCTURE,

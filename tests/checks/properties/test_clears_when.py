@@ -8,6 +8,7 @@ from decimal import Decimal
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.results import ClearRow, Report, ReportedFinding
 from archlint.engine.registration import load_registry
@@ -15,7 +16,6 @@ from archlint.engine.session import Request, check_sources
 from archlint.files.discovery import Source
 from archlint.knowledge.catalogue import Catalogue
 from archlint.plugin import Severity
-from archlint.common.records import replace
 from archlint.testing import TODAY, Case, lint
 from tests.support.fixture_cases import all_cases
 

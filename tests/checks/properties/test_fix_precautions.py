@@ -16,6 +16,7 @@ from archlint.analysis.machines import is_managed
 from archlint.analysis.precautions.state import target_of
 from archlint.analysis.precautions.table import ANY, HARMLESS, KEY, REPLACEMENT, UNSET, PrecautionTarget, Row, all_rows
 from archlint.analysis.technology import is_home_made, running
+from archlint.common.records import replace
 from archlint.editing.advice import quick_fixes
 from archlint.engine.live.instructions import format_fixes
 from archlint.engine.reporting import building
@@ -26,7 +27,6 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.parsing import rows_of
 from archlint.plugin import Finding
 from archlint.production.conflicts import constraints
-from archlint.common.records import replace
 from archlint.report import FORMATS, RenderOptions, render
 from archlint.system.elements import Broker, Cache, Consume, Datastore, Topic
 from archlint.testing import whole

@@ -17,9 +17,9 @@ from typing import NamedTuple
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.engine.findings.results import ReportedAlternative, ReportedFinding
 from archlint.plugin import INFO
-from archlint.common.records import replace
 from tests.support.checks.fix_trials import (
     CHECK_FOLDERS,
     FOLDERS,

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from archlint.common.records import replace
 from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
 from archlint.manifest.text.reader import read
 from archlint.plugin import WARNING
-from archlint.common.records import replace
 from archlint.testing import lint, whole
 
 NAME = "shop.archlint.yaml"

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.registration import load_registry
 from archlint.common.records import replace
+from archlint.engine.registration import load_registry
 from archlint.testing import lint, whole
 from tests.checks.properties.bare_names import bare_names
 from tests.support.fixture_cases import all_cases

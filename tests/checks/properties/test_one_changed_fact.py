@@ -28,6 +28,7 @@ from typing import Any, NamedTuple
 import pytest
 import yaml
 
+from archlint.common.records import replace
 from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
 from archlint.engine.configuration.settings import uniform_settings
@@ -40,7 +41,6 @@ from archlint.files.discovery import Source
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import TreeCopy
 from archlint.plugin import Check, Severity
-from archlint.common.records import replace
 from archlint.testing import TODAY
 from tests.support.fixture_cases import all_cases
 from tests.support.trees import children

@@ -6,6 +6,7 @@ from random import Random
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
@@ -22,7 +23,6 @@ from archlint.manifest.matching import DraftNode, components_of
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import NAMING
 from archlint.production.parts import Origin
-from archlint.common.records import replace
 from archlint.testing import TODAY
 from tests.support.fixture_cases import all_cases
 

@@ -12,10 +12,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from archlint.gate.file_coverage import other_environments
 from archlint.files import boundary, checkout, gitignore, paths, revision
 from archlint.files.git import Repository
 from archlint.files.inventory import Contents
+from archlint.gate.file_coverage import other_environments
 from archlint.importers.selection import folder, links
 from tests.support.gate.repository import commit, git, write
 from tests.support.gate.shop import SOUND

@@ -12,6 +12,7 @@ from unittest.mock import Mock
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.engine import session
 from archlint.engine.caching.encoding import from_json_data, to_json_data
 from archlint.engine.findings.code_notes import OriginAudit
@@ -19,7 +20,6 @@ from archlint.engine.findings.results import Report, Summary, TriedFix
 from archlint.engine.findings.scope import Scope
 from archlint.engine.request import Request
 from archlint.files.inventory import Contents
-from archlint.common.records import replace
 from tests.support.gate.repository import write
 from tests.support.gate.shop import CHART, LIVE
 

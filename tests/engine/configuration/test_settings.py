@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 import pytest
 
+from archlint.common.records import dataclass
 from archlint.engine import session
 from archlint.engine.configuration.options import options_of
 from archlint.engine.configuration.search import Configurations
@@ -19,7 +20,6 @@ from archlint.engine.registry.selection import Layer, split_selectors
 from archlint.engine.session import Request
 from archlint.files.errors import UsageError
 from archlint.plugin import WARNING, Check, Options, Severity
-from archlint.common.records import dataclass
 
 if TYPE_CHECKING:
     from tests.engine.conftest import MakeRegistry

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.session import Request, run
 from archlint.knowledge.questions import EXAMPLE, field_questions, ordinary_answers
 from archlint.manifest.corrections.examples import _slot_at, parse_value
 from archlint.plugin import INFO
-from archlint.common.records import replace
 from tests.support.questions import first_questions, is_asked, quoted_values
 
 SCREENS = Path(__file__).parents[2] / "report" / "findings" / "screens"

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.editing.questions import first_questions
 from archlint.engine.caching.encoding import from_json_data, to_json_data
 from archlint.engine.findings.results import Question
@@ -16,7 +17,6 @@ from archlint.engine.questions.wording import question_at
 from archlint.engine.session import Request, run
 from archlint.knowledge import questions as tables
 from archlint.knowledge.parsing import rows_of
-from archlint.common.records import replace
 from archlint.report import RenderOptions
 from archlint.report.findings.question_choice import choose_questions
 from archlint.report.findings.questions import question_lines

@@ -6,6 +6,7 @@ import datetime
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.registry.registry import Registry
 from archlint.engine.registry.selection import Layer, is_selected, selected, split_selectors
@@ -13,7 +14,6 @@ from archlint.engine.session import Request, check_sources
 from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.plugin import WARNING, Check, check
-from archlint.common.records import replace
 
 LAW020, LAW021, LAW121, PRM070, OFF900 = "LAW020", "LAW021", "LAW121", "PRM070", "OFF900"
 NAMES = {

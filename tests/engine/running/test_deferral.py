@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from archlint.analysis.no_effect.rows import KINDS
+from archlint.common.records import replace
 from archlint.engine.linting import load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
@@ -18,7 +19,6 @@ from archlint.knowledge.behaviours import BEHAVIOURS
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.models import SECTIONS
-from archlint.common.records import replace
 from archlint.testing import TODAY, cases, lint, reports
 from benchmarks.busy_manifests import busy
 

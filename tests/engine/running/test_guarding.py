@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from archlint.common.speedups.process import without_garbage_collection
 from archlint.engine import exit_codes
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.results import Report
@@ -19,7 +20,6 @@ from archlint.engine.running.time_limit import TimedOut
 from archlint.engine.session import Request, check_sources, exit_code
 from archlint.files.discovery import Source
 from archlint.manifest.loading import load
-from archlint.common.speedups.process import without_garbage_collection
 from archlint.system.workspace import link
 from archlint.testing import TODAY
 from tests.support.time_limits import run_with_time_limit

@@ -2,9 +2,9 @@
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.engine.running.visiting import Visit
 from archlint.plugin import INFO, WARNING, Finding, Service, Trait, check
-from archlint.common.records import replace
 from archlint.testing import lint, whole
 from tests.support.plugin_api import plug_in
 

@@ -13,6 +13,7 @@ import pytest
 from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 
+from archlint.common.records import replace
 from archlint.engine import session
 from archlint.engine.findings.results import EvidenceRow, Report, Suppressed
 from archlint.engine.findings.scope import includes_folder
@@ -26,7 +27,6 @@ from archlint.engine.suppression.stale_entries import Search
 from archlint.files.errors import UsageError
 from archlint.manifest.text.reader import read
 from archlint.plugin import ERROR, INFO, WARNING
-from archlint.common.records import replace
 from archlint.testing import lint
 
 if TYPE_CHECKING:

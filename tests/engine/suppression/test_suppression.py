@@ -4,12 +4,12 @@ import datetime
 
 import pytest
 
+from archlint.common.records import dataclass, field
 from archlint.engine.findings.results import Report, ReportedFinding, Summary, Suppressed
 from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.marking import suppressed
 from archlint.manifest.text.problems import Place
 from archlint.plugin import ERROR, INFO, WARNING, Severity
-from archlint.common.records import dataclass, field
 
 
 @dataclass(slots=True)

@@ -268,7 +268,9 @@ def modules_of_gate() -> list[str]:
         pytest.param(PAYING, {"shop/views.py": VIEWS.replace("1", "2")}, "tree_sitter", id="neighbour"),
         pytest.param(PAYING, {"shop/dates.py": "WEEK = 7\n"}, "archlint.source_code.citations.change", id="other code"),
         pytest.param({"jobs.py": "@app.task\ndef a(): ...\n"}, {"settings.py": RETRY_ALL}, "tree_sitter", id="no SDK"),
-        pytest.param(PAYING, {"probe.yaml": "retries: 3\n"}, "archlint.source_code.citations.retry_search", id="other settings"),
+        pytest.param(
+            PAYING, {"probe.yaml": "retries: 3\n"}, "archlint.source_code.citations.retry_search", id="other settings"
+        ),
         pytest.param(PAYING, {"README.md": "# Shop\n"}, "archlint.source_code.citations", id="no code"),
     ],
 )

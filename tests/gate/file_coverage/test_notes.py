@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from archlint.importers.drafting.draft import Draft
 from archlint.common.notes import Note
+from archlint.importers.drafting.draft import Draft
 from tests.support.gate.reasons import server
 from tests.support.gate.repository import commit, write
 from tests.support.gate.running import FILES

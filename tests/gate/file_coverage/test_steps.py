@@ -90,7 +90,7 @@ def causes_in(path: Path):
 
 
 def test_every_cause_has_a_case():
-    assert {cause for path in (ROOT / "archlint/engine").rglob("*.py") for cause in causes_in(path)} == TESTED_CAUSES
+    assert {cause for path in (ROOT / "archlint").rglob("*.py") for cause in causes_in(path)} == TESTED_CAUSES
 
 
 @pytest.mark.parametrize(

@@ -6,6 +6,7 @@ import re
 import pytest
 
 from archlint.cli.sources import drafted_text
+from archlint.common.records import replace
 from archlint.engine.linting import check_linked, load_catalogue
 from archlint.engine.registration import load_registry
 from archlint.engine.request import settings_finder
@@ -20,7 +21,6 @@ from archlint.manifest.loading import load_document
 from archlint.manifest.text.reader import read
 from archlint.plugin import INFO
 from archlint.queries.drafted import check_from
-from archlint.common.records import replace
 from archlint.report import RenderOptions, render
 
 TODAY = datetime.date(2026, 11, 20)

@@ -6,8 +6,8 @@ from archlint.checks.counters import End, Times, width_of
 from archlint.checks.single_points import what_it_stops
 
 from archlint.analysis.analyses import Analyses
-from archlint.plugin import ERROR, WARNING, Component, Datastore, Finding, Iterator, Unknown, check, show
 from archlint.common.records import replace
+from archlint.plugin import ERROR, WARNING, Component, Datastore, Finding, Iterator, Unknown, check, show
 
 
 @check("ACC010", "small-counter", severity=ERROR, options=Times)

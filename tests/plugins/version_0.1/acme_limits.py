@@ -5,6 +5,7 @@ from archlint.checks.limit_findings import limit_in_words, says
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits import Judged
+from archlint.common.records import dataclass
 from archlint.plugin import (
     WARNING,
     Component,
@@ -17,7 +18,6 @@ from archlint.plugin import (
     check,
     show,
 )
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

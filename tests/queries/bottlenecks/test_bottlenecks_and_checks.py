@@ -9,13 +9,13 @@ from pathlib import Path
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.engine.loading import load_workspace
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.queries.bottlenecks import RESOURCES
 from archlint.queries.headroom import headroom
-from archlint.common.records import replace
 from benchmarks.busy_manifests import busy
 
 pytestmark = pytest.mark.tier("ci")

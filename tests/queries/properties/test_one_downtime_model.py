@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from archlint.analysis.analyses import Analyses
+from archlint.common.time_units import YEAR
 from archlint.engine.running.advised_values import fields_of, with_fields
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
@@ -16,7 +17,6 @@ from archlint.queries.ranking import ranking
 from archlint.queries.slo import objectives
 from archlint.system.workspace import link
 from archlint.testing import lint
-from archlint.common.time_units import YEAR
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
 CATALOGUE = Catalogue()

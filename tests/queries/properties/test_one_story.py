@@ -13,6 +13,7 @@ import pytest
 from archlint.analysis.cascades.minimal_sets import loss_of
 from archlint.analysis.cascades.stopping import SharedFate
 from archlint.cli.main import main
+from archlint.common.time_units import YEAR
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.engine.session import run
@@ -28,7 +29,6 @@ from archlint.queries.slo import objectives
 from archlint.report.analysis.headroom_text import headroom_text
 from archlint.report.analysis.ranking_text import ranking_text
 from archlint.testing import TODAY, lint, whole
-from archlint.common.time_units import YEAR
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
 FILES = [

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 
 from archlint.cli.main import main
+from archlint.common.records import replace
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.queries.changes import FlowChange, FlowSummary
 from archlint.queries.slo import objectives
-from archlint.common.records import replace
 from archlint.report.analysis.slo_results import availability_result, budget_result
 from archlint.report.findings.flow_table import flow_table
 

@@ -11,8 +11,8 @@ from itertools import combinations, pairwise
 
 import pytest
 
-from archlint.queries.graph import Graph, GraphNode, Line, with_group_titles
 from archlint.common.records import replace
+from archlint.queries.graph import Graph, GraphNode, Line, with_group_titles
 from archlint.report.diagram.clusters import with_even_groups
 from archlint.report.diagram.names import shorten_names
 from archlint.report.diagram.shapes import text_width

@@ -8,6 +8,7 @@ import pytest
 from markdown_it import MarkdownIt
 
 from archlint.cli.overwrite_guard.old_reports import is_report
+from archlint.common.notes import Note
 from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import (
     Fault,
@@ -19,7 +20,6 @@ from archlint.engine.findings.results import (
     Since,
     Suppressed,
 )
-from archlint.common.notes import Note
 from archlint.plugin import Severity
 from archlint.report import RenderOptions, render
 from archlint.report.findings.comment_text import text_of

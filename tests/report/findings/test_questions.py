@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.results import Question
 from archlint.engine.questions.missing_users import ROLES
 from archlint.engine.questions.technologies import TECHNOLOGY
 from archlint.knowledge.questions import field_questions, shared_questions
-from archlint.common.records import replace
 from archlint.report import RenderOptions, render
 from archlint.report.findings.question_choice import choose_questions
 from archlint.testing import lint

@@ -8,13 +8,13 @@ import pytest
 
 from archlint.cli.main import main
 from archlint.cli.overwrite_guard.old_reports import is_report
+from archlint.common.records import replace
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.needed_ignores import IgnoreChoice, NeededIgnore
 from archlint.engine.findings.results import Fault, Question, Since, UnknownLimits
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.session import Request, run
 from archlint.plugin import ERROR, INFO, WARNING
-from archlint.common.records import replace
 from archlint.report import TEXT_FORMATS, RenderOptions, render
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"

@@ -3,8 +3,8 @@
 import pytest
 
 from archlint.cli.main import main
-from archlint.engine.registration import load_registry
 from archlint.common.records import replace
+from archlint.engine.registration import load_registry
 from archlint.report.pages.explanation import explanation_of, render_explanation
 from archlint.report.pages.prose import fitted_lines
 

@@ -7,13 +7,13 @@ import datetime
 import pytest
 
 from archlint.analysis.availability.domains import Domain, label_parts
+from archlint.common.records import replace
 from archlint.design.requirements import requirements_of
 from archlint.design.result import design
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.queries.headroom import headroom
 from archlint.queries.ranking import ranking
-from archlint.common.records import replace
 from archlint.report.analysis.design_text import design_text
 from archlint.report.analysis.headroom_text import usage_text
 from archlint.report.analysis.ranking_text import ranking_text

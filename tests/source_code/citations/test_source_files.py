@@ -2,9 +2,9 @@
 
 import pytest
 
+from archlint.manifest.citations import CodeCitation
 from archlint.source_code.citations.source_files import CodeFile
 from archlint.source_code.citations.spans import cited_span, moved_span
-from archlint.manifest.citations import CodeCitation
 
 
 @pytest.mark.parametrize(

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 import yaml
 
+from archlint.common.records import replace
 from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
 from archlint.engine.configuration.settings import uniform_settings
@@ -19,9 +20,6 @@ from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
 from archlint.engine.fixes.stage import with_tried_fixes
 from archlint.engine.fixes.trials import with_values
-from archlint.gate.comparison import compare
-from archlint.gate.context import GateContext
-from archlint.gate.matching.finding_keys import is_milder_for_one_instance, is_worse_for_gate
 from archlint.engine.linting import check_linked, load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.registry import Registry
@@ -33,11 +31,13 @@ from archlint.engine.suppression.admission import admit_all
 from archlint.engine.trials import TrialScope, link_files
 from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live
+from archlint.gate.comparison import compare
+from archlint.gate.context import GateContext
+from archlint.gate.matching.finding_keys import is_milder_for_one_instance, is_worse_for_gate
 from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.reader import read
 from archlint.plugin import WARNING
-from archlint.common.records import replace
 from archlint.testing import EXPECTED, TODAY, _InMemoryDifference, _load_case, _split_off_files, whole
 from tests.support.paths import ROOT
 

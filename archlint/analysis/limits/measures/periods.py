@@ -11,8 +11,8 @@ from archlint.analysis.limits.measures.services import request_rate
 from archlint.analysis.limits.measures.stores import read_rate, write_rate
 from archlint.analysis.limits.measures.topics import topic_message_rate
 from archlint.analysis.values import Known, Unknown
-from archlint.system.elements import Cache, Datastore, External, Service, Topic
 from archlint.common.time_units import DAY
+from archlint.system.elements import Cache, Datastore, External, Service, Topic
 
 _DAYS_OF_A_MONTH = 30
 

@@ -12,8 +12,8 @@ from archlint.analysis.limits.quotas import let_through, quota_of
 from archlint.analysis.limits.slow_answers import slowest_answer
 from archlint.analysis.technology import stays_open
 from archlint.analysis.values import Unknown
-from archlint.system.elements import Call, Client, External, stated
 from archlint.common.time_units import DAY, HOUR, MINUTE
+from archlint.system.elements import Call, Client, External, stated
 
 
 def _provider(subject: Subject) -> External:

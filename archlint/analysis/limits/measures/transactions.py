@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 from archlint.analysis.limits.figures import Figure, Found, MeasureTable, Relation, Subject, missing_if
 from archlint.analysis.values import Unknown
-from archlint.manifest.absent import NONE
 from archlint.common.phrases import listed_names
+from archlint.manifest.absent import NONE
 from archlint.system.elements import Broker, Cache, Datastore, Service, Transaction, given, stated
 
 

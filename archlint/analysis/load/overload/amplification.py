@@ -16,7 +16,6 @@ import sys
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.graph import Graph, strongly_connected_components
 from archlint.analysis.load.capacity import Capacity
@@ -57,9 +56,7 @@ from archlint.system.elements import (
     stated,
 )
 from archlint.system.implied_calls import is_way_in, ways_in
-
-if TYPE_CHECKING:
-    from archlint.manifest.models.calls import RetriesSpec, RetryLayerSpec
+lazy from archlint.manifest.models.calls import RetriesSpec, RetryLayerSpec
 
 REPORTED = AFTER_A_WHOLE_TRY | {"5xx", "reset"}
 """The failures that a layer reports to its caller when something below it fails."""

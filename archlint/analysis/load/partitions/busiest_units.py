@@ -19,6 +19,7 @@ from archlint.analysis.load.partitions.hot_keys import hot_key, partitions_of
 from archlint.analysis.technology import keeps_objects, mode_of
 from archlint.common.records import dataclass
 from archlint.system.elements import Component, Topic, stated
+lazy from archlint.analysis.formulas.relief import parts_needed
 
 Unit = Literal["row", "key", "range", "prefix", "shard"]
 
@@ -75,8 +76,6 @@ class BusiestUnit:
         Either the hot key is split into `parts`, or a new key's hottest value has at most `share`. Both need `count`
         partitions, which stays within `most_units` if possible.
         """
-        from archlint.analysis.formulas.relief import parts_needed
-
         if not self.count or room <= 0:
             return Relief(parts=max(2, parts_needed(self.of_key, room) or 2), share=room, count=self.count)
         count = self.count

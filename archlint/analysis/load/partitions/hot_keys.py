@@ -31,6 +31,7 @@ from archlint.analysis.technology import behaves, does, mode_of, runs, served_at
 from archlint.analysis.values import Known
 from archlint.common.phrases import listed_names
 from archlint.system.elements import NONE, Cache, Component, Datastore, Element, Topic, patterns_of, stated
+lazy from archlint.analysis.formulas.skew import hottest_share
 
 SPLIT = frozenset(
     {"hot-key-splitting", "key-salting", "key-splitting", "salt", "salting", "sharded-counter", "write-sharding"}
@@ -95,8 +96,6 @@ def hottest_entry_reads(cache: Component, reads: float | None) -> float | None:
     keys = stated(cache.spec, "keys")
     exponent = stated(cache.spec, "zipf")
     if rate is None and keys and exponent is not None and reads is not None:
-        from archlint.analysis.formulas.skew import hottest_share
-
         rate = reads * hottest_share(keys, exponent)
     return None if rate is None else float(rate) / key_of(cache).split.value
 

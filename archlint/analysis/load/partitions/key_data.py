@@ -17,8 +17,8 @@ from archlint.analysis.settings.meanings import seconds_in, setting_for
 from archlint.analysis.technology import known_technology, served_at
 from archlint.analysis.values import Known
 from archlint.common.records import NamedTuple
-from archlint.system.elements import Component, stated
 from archlint.common.time_units import DAY
+from archlint.system.elements import Component, stated
 
 LONGEST_GROWTH = 365 * DAY
 """The seconds for which a partition is followed, if neither its key nor a retention ends its growth sooner."""

@@ -11,8 +11,8 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.settings.configuration import named_setting, size
 from archlint.analysis.technology import behaves, known_technology, runs
 from archlint.analysis.values import Known
-from archlint.knowledge.words import word_list
 from archlint.common.records import NamedTuple
+from archlint.knowledge.words import word_list
 from archlint.system.elements import NONE, Component, Consume, Publish, Topic
 
 BATCH_SIZE = 16_384

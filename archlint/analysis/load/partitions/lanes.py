@@ -30,6 +30,7 @@ from archlint.analysis.technology import behaves, served_at
 from archlint.analysis.values import Known, Unknown
 from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Consume, Topic, stated
+lazy from archlint.analysis.formulas.skew import fullest_share
 
 LaneAccess = Literal[
     "reads", "writes", "requests", "read units", "write units", "request units", "messages", "calls", "throughput"
@@ -186,7 +187,5 @@ def _consumer_lanes(consume: Consume, topic: Topic, load: Load) -> Iterator[Lane
 
 def share_of_fullest(component: Component, keys: float, partitions: int) -> float:
     """Return the busiest partition's load share when `keys` equally busy keys are hashed over `partitions`."""
-    from archlint.analysis.formulas.skew import fullest_share
-
     key = hot_key(component, of_writes=False)
     return max(fullest_share(keys, partitions), 0.0 if key is None or key.is_least else key.share)

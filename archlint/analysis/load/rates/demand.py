@@ -9,7 +9,6 @@ from __future__ import annotations
 import copy
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.load.plausibility import RateLimit, StatedLoad, believe
@@ -22,9 +21,7 @@ from archlint.analysis.memo import LazyMapping
 from archlint.analysis.protections.model import Shortfall
 from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Service, Topic, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.load.rates.coinciding_peaks import CoincidingPeaks
+lazy from archlint.analysis.load.rates.coinciding_peaks import CoincidingPeaks
 
 RATE_LIMIT = "rate_limit"
 _PART_OF_FIELD = {"load.peak": "total", "load.reads": "reads", "load.writes": "writes"}

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING, TypeVar
+from typing import TypeVar
 
 from archlint.analysis.load.instances import scale
 from archlint.analysis.memo import once
@@ -13,9 +13,7 @@ from archlint.analysis.values import Known, Unknown
 from archlint.common.records import NamedTuple
 from archlint.system.elements import Call, Client, Component, Job, Publish, Service, stated
 from archlint.system.schedules import schedule_of, usual_gap
-
-if TYPE_CHECKING:
-    from archlint.manifest.models.calls import CallSpec, PublishSpec
+lazy from archlint.manifest.models.calls import CallSpec, PublishSpec
 
 _Rate = TypeVar("_Rate", bound=Known[float] | Unknown | None)
 

@@ -45,6 +45,7 @@ from archlint.system.elements import (
     given,
     stated,
 )
+lazy from archlint.analysis.load.rates.visits import visits_per_request
 
 
 class TrafficMap:
@@ -473,8 +474,6 @@ class TrafficMap:
         if unit == Unit(given(flow.entry)):
             return RunningSum(self.serving(unit.component)), []
         if (flow, unit) not in self._visits:
-            from archlint.analysis.load.rates.visits import visits_per_request
-
             self._visits[flow, unit] = visits_per_request(flow, unit, self)
         return self._visits[flow, unit]
 

@@ -9,8 +9,8 @@ from archlint.analysis.load.rates.pace import JobBurst, periodic_rate, run_of
 from archlint.analysis.load.topics.lag import seconds_of_allowed_lag
 from archlint.analysis.memo import once
 from archlint.analysis.values import Known
-from archlint.system.elements import Consume, Topic
 from archlint.common.time_units import HOUR
+from archlint.system.elements import Consume, Topic
 
 BUSY_HOUR = HOUR
 """How long a daily peak lasts, in seconds: networks are sized for the busy hour (ITU-T E.600)."""

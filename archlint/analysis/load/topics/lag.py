@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.analysis.load.consumers import sharing
 from archlint.analysis.memo import first_system_of, once
 from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.common.records import dataclass
 from archlint.system.elements import Consume, Element, System, stated
-
-if TYPE_CHECKING:
-    from archlint.analysis.requests.objectives import Objectives
+lazy from archlint.analysis.requests.objectives import Objectives
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,8 +44,6 @@ def seconds_of_allowed_lag(consume: Consume) -> float | None:
 
 @once
 def _objectives_of_workspace(first_system: System) -> Objectives:
-    from archlint.analysis.requests.objectives import Objectives
-
     return Objectives(SloScope(first_system.workspace))
 
 

@@ -5,13 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
-from typing import TYPE_CHECKING
 
+from archlint.common.name_words import words_of_name
 from archlint.engine.live.links.settings import settings_of
 from archlint.importers.drafting import addresses
 from archlint.importers.drafting.technologies import PORTS, SCHEMES, of_image
 from archlint.knowledge.words import word_set
-from archlint.common.name_words import words_of_name
 from archlint.production.certainty import is_certain
 from archlint.production.identity import KUBERNETES
 from archlint.production.links import AddressLink, Ports
@@ -20,9 +19,7 @@ from archlint.production.parts import UNKNOWN_TEXT, Part
 from archlint.production.programs import Program, Value
 from archlint.production.resources import Resource
 from archlint.production.values import Value as ResourceValue
-
-if TYPE_CHECKING:
-    from archlint.engine.live.drafted_system import DraftedSystem
+lazy from archlint.engine.live.drafted_system import DraftedSystem
 
 _Settings = Mapping[str, Sequence[Value]]
 

@@ -9,11 +9,11 @@ from collections import defaultdict
 from collections.abc import Container, Iterator, Mapping
 from typing import Any
 
+from archlint.common.records import replace
 from archlint.manifest.field_paths import targets_of_link
 from archlint.manifest.names import drafted_flow
 from archlint.production.identity import Address, by_name
 from archlint.production.traffic import Backend
-from archlint.common.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
 
 _Data = Mapping[str, Any]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 
+from archlint.common.records import replace
 from archlint.engine.live.joining import JoinedManifest
 from archlint.engine.live.links.backends import backends_of
 from archlint.engine.live.links.queues import application_of
@@ -18,7 +19,9 @@ from archlint.production.programs import Mount, Program
 from archlint.production.traffic import Backend
 from archlint.production.values import plain
 from archlint.production.workloads import SCALED_OBJECT, Workload, is_scaled_to_zero
-from archlint.common.records import replace
+lazy from archlint.importers.sources.kubernetes.entries import all_entries
+lazy from archlint.importers.sources.kubernetes.pinned_routes import routes_pinned_to
+lazy from archlint.importers.sources.kubernetes.workloads import Workload as DraftedWorkload
 
 _TARGET_GROUP = "aws_lb_target_group"
 
@@ -81,8 +84,6 @@ def _with_selectors(backends: Sequence[Backend], production: Production) -> list
 
 def _behind_services(backends: Mapping[Address, Backend], production: Production) -> Iterator[Backend]:
     """Yield a backend for each Kubernetes workload of a service, with the Services and routes that lead to it."""
-    from archlint.importers.sources.kubernetes.workloads import Workload as DraftedWorkload
-
     routes_to = _routes_by_service(production)
     for workload in production.workloads:
         # A further version, such as a canary, has no component of its own and starts from the main version's backend.
@@ -103,8 +104,6 @@ def _behind_services(backends: Mapping[Address, Backend], production: Production
 
 def _as_further_version(backend: Backend, workload: Workload, production: Production) -> Backend:
     """Return the backend for a version such as a canary. Once it stops, only routes pinned to it still call it."""
-    from archlint.importers.sources.kubernetes.pinned_routes import routes_pinned_to
-
     is_stopped = is_scaled_to_zero(workload) and not _is_woken_by_keda(workload.item, production)
     routes = routes_pinned_to(workload, production) if is_stopped else ()
     return replace(backend, is_stopped=is_stopped, callers=frozenset(routes), pools=frozenset())
@@ -112,8 +111,6 @@ def _as_further_version(backend: Backend, workload: Workload, production: Produc
 
 def _routes_by_service(production: Production) -> defaultdict[tuple[str, str], list[Address]]:
     """Return the rules that lead to each Service, by its namespace and name."""
-    from archlint.importers.sources.kubernetes.entries import all_entries
-
     routes = defaultdict(list)
     for item, entries in all_entries(production.objects):
         for position, entry in enumerate(entries):

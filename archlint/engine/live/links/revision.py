@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.analysis.replication.counts import DATA_SECTIONS
 from archlint.engine.live.links.addresses import address_links
 from archlint.engine.live.links.queues import is_stopped, queue_links, queue_names
 from archlint.production.identity import Address
 from archlint.production.links import AddressLink, MountLink, QueueLink, QueueNames
-
-if TYPE_CHECKING:
-    from archlint.engine.live.drafted_system import DraftedSystem
-    from archlint.engine.live.joining import JoinedManifest
-    from archlint.production.traffic import Backend
+lazy from archlint.engine.live.drafted_system import DraftedSystem
+lazy from archlint.engine.live.joining import JoinedManifest
+lazy from archlint.engine.live.links.deployed_backends import deployed_backends
+lazy from archlint.production.traffic import Backend
 
 
 class DraftedLinks:
@@ -58,8 +56,6 @@ class DraftedLinks:
     @cached_property
     def backends(self) -> list[Backend]:
         """Return each service with the sources of its traffic."""
-        from archlint.engine.live.links.deployed_backends import deployed_backends
-
         return deployed_backends(self._as_committed)
 
     def is_running(self, address: Address) -> bool:

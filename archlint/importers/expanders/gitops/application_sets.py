@@ -17,6 +17,7 @@ from archlint.importers.selection.gaps import Gap
 from archlint.production.objects import texts_of
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part
 from archlint.production.selectors import selector_of
+lazy from archlint.importers.expanders.gitops.argo_gaps import extent_of_generator
 
 FORM = "Argo CD ApplicationSet"
 MAX_APPLICATIONS = 1000
@@ -70,8 +71,6 @@ class _Generator:
         self._problems.clear()
         yield from self.parameters(generator)
         for reason in self._problems:
-            from archlint.importers.expanders.gitops.argo_gaps import extent_of_generator
-
             lines = extent_of_generator(generator, self._application_set, self._cluster)
             path = self._cluster.path_of(generator)
             advice = "list its applications in a `list` generator instead"

@@ -21,6 +21,7 @@ from archlint.importers.reading.expanded import placed
 from archlint.importers.selection.evidence import PluginChart
 from archlint.production.inputs import Inputs, pin
 from archlint.production.parts import UNKNOWN, Part
+lazy from archlint.importers.expanders.gitops.argo_gaps import skip_discovered_plugin, skip_plugin
 
 FORM = "Argo CD Application"
 _KUSTOMIZE_OPTIONS = ("namePrefix", "nameSuffix", "namespace", "commonLabels", "replicas", "patches", "components")
@@ -111,8 +112,6 @@ def _skip_declared_plugin(
     application: Resource, source: Part, folder: str | None, cluster: Cluster, *, has_kustomization: bool
 ) -> None:
     """Record that archlint doesn't run the plugin that a source declares."""
-    from archlint.importers.expanders.gitops.argo_gaps import skip_plugin
-
     workspace = cluster.workspace
     is_chart = folder in workspace.charts.folders and not has_kustomization
     # A chart or kustomization is read without the plugin. An empty form reports the gap only when it is edited.
@@ -129,8 +128,6 @@ def _skip_discovered_plugin(application: Resource, source: Part, folder: str, cl
     workspace = cluster.workspace
     is_known = _has_known_format(folder, workspace)
     if workspace.argo_plugins or not is_known:
-        from archlint.importers.expanders.gitops.argo_gaps import skip_discovered_plugin
-
         # With an empty form, the gap is only reported when the plugin's inputs are edited.
         skip_discovered_plugin(application, source, folder, "" if is_known else FORM, cluster)
 

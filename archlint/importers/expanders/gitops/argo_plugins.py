@@ -7,10 +7,10 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 
+from archlint.common.records import dataclass
 from archlint.importers.expanders.gitops.values import inline_values
 from archlint.importers.expanders.globs import matches_path_glob
 from archlint.production.parts import Part
-from archlint.common.records import dataclass
 
 FILE_NAME = re.compile(r"(?<![\w./*-])[\w./*-]{1,300}\.\w+")
 _KIND = "ConfigManagementPlugin"

@@ -6,6 +6,7 @@ import posixpath
 from collections.abc import Container, Iterable, Iterator, Mapping
 from itertools import groupby
 
+from archlint.common.records import replace
 from archlint.importers.expanders.gitops.cluster import IN_CLUSTER, Cluster, Identity, identity
 from archlint.importers.expanders.gitops.following import is_deployer
 from archlint.importers.expanders.gitops.roots import MANIFEST
@@ -22,7 +23,6 @@ from archlint.production.model import deployers_of
 from archlint.production.objects import Object, Target, objects_in
 from archlint.production.parts import Part, SourceFile
 from archlint.production.workloads import SERVING, WORKING
-from archlint.common.records import replace
 
 _SCALERS = {"HorizontalPodAutoscaler", "ScaledObject"}
 _WORKLOADS = frozenset(kind.partition(".")[0] for kind in (*SERVING, *WORKING)) - {"Service"} | _SCALERS

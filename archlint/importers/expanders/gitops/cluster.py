@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from archlint.common.records import replace
 from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.helm.releases import Release
 from archlint.importers.expanders.kustomize.build import Build
@@ -12,7 +13,6 @@ from archlint.knowledge.words import word_list
 from archlint.production.certainty import is_certain
 from archlint.production.inputs import Inputs
 from archlint.production.parts import Part
-from archlint.common.records import replace
 
 Identity = tuple[str, str, str, str]
 IN_CLUSTER = "in-cluster"

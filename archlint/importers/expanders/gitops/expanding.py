@@ -39,6 +39,7 @@ from archlint.importers.selection.repository import Repository
 from archlint.production.certainty import is_certain
 from archlint.production.model import dropped_paths_of
 from archlint.production.parts import Part, SourceFile
+lazy from archlint.importers.expanders.gitops import terraform
 
 _DEPLOYER_API_GROUPS = (*DEPLOYER_API_VERSIONS, "helm.toolkit.fluxcd.io/")
 _NEEDS_EXPANSION = ("{{", "{%", "<%", "$", *TOKEN_STARTS, "ENC[", "#@ ", "Template", "fluxcd.io/", "argoproj.io/")
@@ -180,8 +181,6 @@ class Expansion:
     def _apply_terraform(self) -> None:
         """Keep a cluster for each Terraform root module that deploys to Kubernetes."""
         if self._repository.named(*MODULE_FILES):
-            from archlint.importers.expanders.gitops import terraform
-
             for cluster in terraform.clusters(self._workspace):
                 self._follow_and_keep(cluster)
 

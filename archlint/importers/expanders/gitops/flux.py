@@ -17,6 +17,7 @@ from archlint.importers.expanders.kustomize.resources import Resource
 from archlint.importers.reading.expanded import placed
 from archlint.production.inputs import pin
 from archlint.production.parts import UNKNOWN, Part
+lazy from archlint.importers.expanders.gitops.flux_artifacts import Artifact
 
 _KUSTOMIZE_OPTIONS = (
     "patches",
@@ -95,8 +96,6 @@ def apply_kustomization(kustomization: Resource, cluster: Cluster) -> None:
 
 def _build_from_source(folder: str, kustomization: Resource, cluster: Cluster) -> Build:
     """Return the objects of a folder, without the files that the Kustomization's source leaves out."""
-    from archlint.importers.expanders.gitops.flux_artifacts import Artifact
-
     workspace = cluster.workspace
     artifact = Artifact(kustomization.part["spec"]["sourceRef"], kustomization, cluster)
     # If the whole folder is missing, Flux fails and so prunes nothing.
@@ -200,8 +199,6 @@ def install(release: Resource, cluster: Cluster) -> None:
     namespace = target_namespace or release.namespace
     build = cluster.rendered(Release(name, namespace, folder, chart, values, origin, source, version, declaring_parts))
     if folder is not None:
-        from archlint.importers.expanders.gitops.flux_artifacts import Artifact
-
         files = cluster.workspace.charts.inputs.get(folder, ())
         needed = sorted(path for path in files if path.endswith((".yaml", ".yml", ".tpl")))
         Artifact(chart_spec["sourceRef"], release, cluster).require(needed)

@@ -6,6 +6,7 @@ import posixpath
 import re
 from collections.abc import Iterator, Sequence
 
+from archlint.common.records import replace
 from archlint.files.paths import with_slashes
 from archlint.importers.expanders.gitops.cluster import Cluster
 from archlint.importers.expanders.gitops.roots import TERRAFORM
@@ -30,7 +31,6 @@ from archlint.production.inputs import Inputs
 from archlint.production.model import WAY_THROUGH_CALLS
 from archlint.production.parts import UNKNOWN, Part
 from archlint.production.provenance import feed_at
-from archlint.common.records import replace
 
 _LOCAL_CHART = re.compile(r'\bchart *= *"(?:\$\{path\.module\}[/\\]++)?([\w./\\-]+)"')
 

@@ -7,7 +7,6 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from fnmatch import fnmatchcase
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from archlint.importers.expanders.globs import matches_path_glob
 from archlint.importers.expanders.helm.chart import VALUES
@@ -21,9 +20,8 @@ from archlint.importers.selection.repository import Repository
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part
-
-if TYPE_CHECKING:
-    from archlint.importers.expanders.gitops.argo_plugins import ArgoPlugin
+lazy from archlint.importers.expanders.gitops.argo_plugins import ArgoPlugin, plugins_in
+lazy from archlint.importers.expanders.possible_files import may_be_production
 
 _PLUGIN_SIGNS = ("ManagementPlugin", " cmp:")
 _ENDINGS = (".yaml", ".yml", ".json")
@@ -65,9 +63,6 @@ class Workspace:
             paths = [path for path, file in files if file and any(sign in file.text for sign in _PLUGIN_SIGNS)]
             if not paths:
                 return []
-            from archlint.importers.expanders.gitops.argo_plugins import plugins_in
-            from archlint.importers.expanders.possible_files import may_be_production
-
             paths = [path for path in paths if may_be_production(repository, path)]
             return [plugin for path in paths for plugin in plugins_in(self.manifests.documents(path) or ())]
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from archlint.common.records import replace
 from archlint.importers.expanders.hcl.instances import Instance, ModuleEvaluator, repetition_of
 from archlint.importers.expanders.hcl.language.syntax import Block, Expression, Index, Literal, Name
 from archlint.importers.expanders.hcl.scope import Scope
 from archlint.production.identity import TERRAFORM, Address, Move, Step
-from archlint.common.records import replace
 
 
 def address_of(instance: Instance, root: str) -> Address:

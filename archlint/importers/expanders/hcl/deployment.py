@@ -6,6 +6,7 @@ import posixpath
 from collections.abc import Callable
 from hashlib import sha256
 
+from archlint.common.records import dataclass, replace
 from archlint.importers.expanders.hcl.environment import Environment
 from archlint.importers.expanders.hcl.language.limits import Budget
 from archlint.importers.expanders.hcl.language.values import Value
@@ -22,7 +23,6 @@ from archlint.importers.selection.evidence import RemoteModule
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.auxiliary_parts import is_auxiliary
-from archlint.common.records import dataclass, replace
 
 PLAN_ADVICE = "add a plan from `terraform show -json`"
 VARIABLES_ADVICE = "set the variables that it depends on in terraform.tfvars, or use a literal value"

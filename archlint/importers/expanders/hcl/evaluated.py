@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from archlint.importers.drafting.resources import Cloud
 from archlint.importers.expanders.hcl import MODULE_FILES, STACK_FILE, UNIT_FILES
 from archlint.importers.expanders.plans.plan import TITLE, Plan, layout_of
 from archlint.importers.reading.expanded import ExpandedFile
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import SourceFile
-
-if TYPE_CHECKING:
-    from archlint.importers.expanders.hcl.resources import EvaluatedResource
+lazy from archlint.importers.expanders.hcl.expanding import evaluate
+lazy from archlint.importers.expanders.hcl.resources import EvaluatedResource
 
 _CLUSTER_TYPE_PREFIXES = ("kubernetes_", "kubectl_", "helm_")
 
@@ -32,8 +29,6 @@ def expand(repository: Repository) -> list[SourceFile]:
     paths = repository.named(*MODULE_FILES, *UNIT_FILES, STACK_FILE)
     if not paths:
         return []
-    from archlint.importers.expanders.hcl.expanding import evaluate
-
     repository.claim([*paths, *repository.named("*.tfvars.json")])
     resources = evaluate(repository, _planned_addresses(repository))
     return [EvaluatedFile(resources[0].origin.file, resources)] if resources else []

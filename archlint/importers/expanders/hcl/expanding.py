@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
 
+from archlint.common.records import dataclass, field, replace
 from archlint.files.disk_cache import digest
 from archlint.importers.expanders.hcl import MODULE_FILES, STACK_FILE, UNIT_FILES
 from archlint.importers.expanders.hcl.addresses import (
@@ -53,7 +54,8 @@ from archlint.production.inputs import Inputs, RootVariables
 from archlint.production.model import tracers_of
 from archlint.production.parts import Origin
 from archlint.production.provenance import Feed, Provenance
-from archlint.common.records import dataclass, field, replace
+lazy from archlint.importers.expanders.hcl.stand_ins import gap_of_stand_in, modelled_inputs
+lazy from archlint.importers.expanders.hcl.unread_inputs import skip_unknown_files_of_unit, skip_unknown_inputs
 
 _STATE_STORE_TYPES = {
     ("s3", "bucket"): "aws_s3_bucket",
@@ -201,8 +203,6 @@ def _add_remote_unit(outcome: _RootResult, unit: TerragruntFile, folder: str, st
         return
     inputs = inputs_of_unit(unit.inputs, folder, origin)
     if stand_in is not None and stand_in.module.addresses:
-        from archlint.importers.expanders.hcl.stand_ins import gap_of_stand_in, modelled_inputs
-
         inputs = replace(inputs, modelled=modelled_inputs(stand_in.module, unit.inputs))
         dropped = (value for name, value in unit.inputs.items() if name not in inputs.modelled)
         lines = extent_of_block(origin) | _extent_of_inputs(dropped, origin)
@@ -210,8 +210,6 @@ def _add_remote_unit(outcome: _RootResult, unit: TerragruntFile, folder: str, st
     outcome.inputs.append(inputs)
     outcome.provenance[Address(TERRAFORM, folder)] = provenance_of_arguments("", unit.inputs, origin)
     if unit.budget.has_unknown_path:
-        from archlint.importers.expanders.hcl.unread_inputs import skip_unknown_files_of_unit
-
         skip_unknown_files_of_unit(unit, origin)
 
 
@@ -246,8 +244,6 @@ def _add_scope(outcome: _RootResult, scope: Scope, folder: str) -> None:
         if instance.block.type == "resource" and (provenance := provenance_of(instance)):
             outcome.provenance[address_of(instance, folder)] = provenance
     if scope.budget.has_unknown_path or any(instance.type in MANIFEST_ATTRIBUTES for instance in instances):
-        from archlint.importers.expanders.hcl.unread_inputs import skip_unknown_inputs
-
         skip_unknown_inputs(members, scope)
 
 
@@ -279,8 +275,6 @@ def _report_unknown_source(call: ModuleCall, root: Scope) -> None:
 
 def _report_dropped_inputs(call: ModuleCall, repository: Repository) -> None:
     """Record as unread the version of a well-known module, and the inputs that its stand-in doesn't read."""
-    from archlint.importers.expanders.hcl.stand_ins import gap_of_stand_in
-
     understood = {*modelled_arguments(call), *MODULE_META_ARGUMENTS} - {"source", "version"}
     dropped = {name: attribute for name, attribute in call.block.attributes.items() if name not in understood}
     own_lines = (extent_of_block(attribute.origin) for attribute in dropped.values() if attribute.origin)

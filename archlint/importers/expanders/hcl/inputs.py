@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
+from archlint.common.records import replace
 from archlint.importers.expanders.hcl.addresses import address_of
 from archlint.importers.expanders.hcl.installed import is_installed
 from archlint.importers.expanders.hcl.instances import Body, Instance
@@ -18,7 +19,7 @@ from archlint.manifest.text.credentials import names_a_secret
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.inputs import LOCAL, Inputs, RootVariables, pin
 from archlint.production.parts import UNKNOWN, Origin, Part
-from archlint.common.records import replace
+lazy from archlint.importers.expanders.hcl.stand_ins import modelled_inputs
 
 
 def inputs_in(members: Iterable[Instance | ModuleCall], root: str) -> Iterator[Inputs]:
@@ -72,8 +73,6 @@ def modelled_arguments(call: ModuleCall) -> tuple[str, ...]:
     """Return the arguments of a call that the stand-in of a well-known module reads."""
     if call.is_missing or call.child is None:
         return ()
-    from archlint.importers.expanders.hcl.stand_ins import modelled_inputs
-
     return modelled_inputs(call.child.module, call.body.names())
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
+from archlint.common.records import dataclass, replace
 from archlint.importers.drafting.resource_kinds import KINDS
 from archlint.importers.drafting.resources import PHYSICAL_NAMES
 from archlint.importers.expanders.hcl.deployment import Deployment
@@ -31,7 +32,6 @@ from archlint.importers.expanders.hcl.language.values import (
     unknown_from,
 )
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass, replace
 
 _STEPS_PER_COPY = 100
 _ALL_ATTRIBUTES = "all_attributes"

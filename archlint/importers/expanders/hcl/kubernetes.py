@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
+from archlint.common.records import dataclass
 from archlint.importers.expanders.hcl.language.values import without_gaps
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.rewritten import read_rendered
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part, SourceError
 from archlint.production.provenance import Feed
 from archlint.production.values import Link
-from archlint.common.records import dataclass
 
 RELEASE = "helm_release"
 MANIFEST_ATTRIBUTES = {"kubernetes_manifest": "manifest", "kubectl_manifest": "yaml_body"}

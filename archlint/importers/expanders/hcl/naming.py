@@ -6,10 +6,10 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.names import as_name
 from archlint.importers.selection.environments import is_place, kind_of, read_path, words_of
 from archlint.knowledge.words import word_set
-from archlint.common.records import dataclass
 
 _GAP = re.compile(r"\$\{[^{}]*\}[-_.]?")
 _MEANINGLESS = word_set("label without meaning")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
 from archlint.importers.expanders.hcl.addresses import address_of
 from archlint.importers.expanders.hcl.instances import Instance, repetition_of
@@ -20,7 +21,6 @@ from archlint.importers.expanders.hcl.language.values import (
 )
 from archlint.production.parts import Origin
 from archlint.production.provenance import Feed, Keys, Provenance, code_at, feed_at, is_safeguard, provenance_from
-from archlint.common.records import dataclass
 
 Lookup = tuple[str | None, ...]
 """The keys that are still to be looked up in a value. None is an unknown key."""

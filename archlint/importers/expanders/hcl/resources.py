@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
+from archlint.common.records import dataclass, replace
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
 from archlint.importers.drafting.resources import ALIKE_BY, MONITOR, PHYSICAL_NAMES, Cloud, Resource
 from archlint.importers.drafting.task_definitions import TASK_DEFINITION, link_task_lookup
@@ -27,7 +28,7 @@ from archlint.production.identity import NOWHERE, Address, Step
 from archlint.production.parts import UNKNOWN, Fields, Items, Origin, Part
 from archlint.production.stores import store_at
 from archlint.production.values import Link
-from archlint.common.records import dataclass, replace
+lazy from archlint.importers.expanders.hcl.unread_inputs import inputs_of_manifest
 
 _CLOUDS = ("aws_", "google_", "azurerm_", "some_")
 _POLICY = "aws_iam_policy_document"
@@ -155,8 +156,6 @@ def evaluated(
 def _manifest_inputs(instance: Instance) -> ManifestInputs | None:
     if instance.type not in MANIFEST_ATTRIBUTES:
         return None
-    from archlint.importers.expanders.hcl.unread_inputs import inputs_of_manifest
-
     return inputs_of_manifest(instance)
 
 

@@ -7,6 +7,7 @@ import re
 from collections.abc import Mapping
 from functools import partial
 
+from archlint.common.records import dataclass
 from archlint.importers.expanders.hcl.deployment import Deployment
 from archlint.importers.expanders.hcl.environment import Environment, spelling_in
 from archlint.importers.expanders.hcl.language.limits import Budget
@@ -19,7 +20,6 @@ from archlint.importers.expanders.hcl.variable_files import VariableFileOwners, 
 from archlint.importers.selection.environments import names_environment
 from archlint.importers.selection.gaps import Gap
 from archlint.production.parts import Origin, SourceError, SourceFile
-from archlint.common.records import dataclass
 
 ROOT, UNIT = "Terraform root module", "Terragrunt unit"
 _KEYS_OF_CALL = ("inputs", "terraform", "source", "include")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterable, Iterator
 
+from archlint.common.records import replace
 from archlint.importers.expanders.hcl import MODULE_FILES, UNIT_FILES
 from archlint.importers.expanders.hcl.environment import allowed_environments, plain_words_in, spelling_in
 from archlint.importers.expanders.hcl.language.limits import Budget
@@ -18,7 +19,6 @@ from archlint.importers.selection.environments import read_path
 from archlint.importers.selection.evidence import RestrictedToEnvironments, UncalledModule
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
-from archlint.common.records import replace
 
 _LIBRARIES = word_set("folder of modules")
 _STATE_KEYS = ("key", "prefix")

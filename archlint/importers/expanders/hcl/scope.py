@@ -7,6 +7,7 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from functools import cache, partial
 
+from archlint.common.records import dataclass
 from archlint.importers.expanders.hcl.deployment import Deployment
 from archlint.importers.expanders.hcl.disk import absolute
 from archlint.importers.expanders.hcl.instances import BlockCopy, Body, Instance, ModuleEvaluator, collection, copies_of
@@ -30,7 +31,6 @@ from archlint.importers.reading.tokens import is_set_by_pipeline
 from archlint.importers.selection.environments import names_environment
 from archlint.importers.selection.gaps import Gap
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass
 
 _NOT_THE_MAIN_RESOURCE = re.compile("security_group|role|iam|kms|log|subnet|secret|policy|password|oidc|zone|parameter")
 

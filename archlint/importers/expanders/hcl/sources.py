@@ -19,6 +19,7 @@ from archlint.importers.expanders.hcl.language.values import Unknown, Value
 from archlint.importers.expanders.hcl.modules import Module, Modules
 from archlint.importers.selection.environments import words_of
 from archlint.importers.selection.gaps import Gap
+lazy from archlint.importers.expanders.hcl.computed_sources import EarlyEvaluator, matching_modules
 
 INIT_ADVICE = "run `terraform init -backend=false`, then check again"
 _SCHEME = re.compile(r"^(?:[a-z0-9]++::)?(?:[a-z]++://)?")
@@ -108,8 +109,6 @@ class ModuleSources:
 
     def matches(self, folder: str, call: Block, source: str, among: Iterable[str]) -> list[str]:
         """Return those of the modules that a source with gaps may name."""
-        from archlint.importers.expanders.hcl.computed_sources import matching_modules
-
         return matching_modules(self._modules, among, folder, call, source)
 
     def calls(self, folder: str) -> Iterator[tuple[Block, Value]]:
@@ -119,8 +118,6 @@ class ModuleSources:
             if (text := block.text("source")) is not None:
                 yield block, Value(text)
             elif "source" in block.attributes:
-                from archlint.importers.expanders.hcl.computed_sources import EarlyEvaluator
-
                 yield block, EarlyEvaluator(module).once(block.attributes["source"])
 
     def callees(self, folder: str) -> Iterator[str]:

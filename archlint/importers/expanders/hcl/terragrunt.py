@@ -6,6 +6,7 @@ import posixpath
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 
+from archlint.common.records import dataclass
 from archlint.importers.expanders.hcl import UNIT_FILES
 from archlint.importers.expanders.hcl.disk import TOP, FileReader, absolute, path_from
 from archlint.importers.expanders.hcl.environment import Environment
@@ -28,7 +29,6 @@ from archlint.importers.expanders.hcl.language.values import (
 from archlint.importers.expanders.hcl.modules import Module, Modules
 from archlint.importers.expanders.hcl.variable_files import VariableFiles, layered
 from archlint.importers.selection.environments import names_environment
-from archlint.common.records import dataclass
 
 READ_CONFIG = "read_terragrunt_config"
 

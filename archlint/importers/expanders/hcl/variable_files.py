@@ -5,6 +5,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
+from archlint.common.records import dataclass
 from archlint.importers.expanders.hcl.language.expressions import Evaluator
 from archlint.importers.expanders.hcl.language.limits import Budget, LimitError
 from archlint.importers.expanders.hcl.language.values import NOT_KNOWN, OpenMap, Value, value_of_part
@@ -18,7 +19,6 @@ from archlint.importers.selection.repository import Repository
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.knowledge.words import word_set
 from archlint.production.parts import SourceError, SourceFile
-from archlint.common.records import dataclass
 
 VARIABLE_FILES = ("*.tfvars", "*.tfvars.json")
 _AUTOMATIC = (".auto.tfvars", ".auto.tfvars.json")

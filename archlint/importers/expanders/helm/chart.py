@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 from functools import cached_property
 
+from archlint.common.records import dataclass
 from archlint.importers.expanders.helm.archives import ArchiveError, Unpacker
 from archlint.importers.expanders.helm.pulled import PULL_ADVICE, PulledCharts, fits_version
 from archlint.importers.expanders.helm.values import MAX_VALUES, mapping_in, size_of
@@ -20,7 +21,6 @@ from archlint.importers.selection.repository import Repository
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.knowledge.generated.known_signs import CHARTS
 from archlint.production.parts import Origin, Part, SourceError, SourceFile, SyntaxFault
-from archlint.common.records import dataclass
 
 CHART = "Helm chart"
 VALUES = "Helm values file"

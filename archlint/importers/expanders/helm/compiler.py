@@ -9,6 +9,7 @@ from functools import partial
 from itertools import accumulate
 from typing import Any, Protocol
 
+from archlint.common.records import dataclass
 from archlint.importers.expanders.helm.budget import CHARACTERS_IN_STEP, Budget
 from archlint.importers.expanders.helm.conditions import either, has_objects, hidden_safeguards, output_of
 from archlint.importers.expanders.helm.functions import entry_of, printed
@@ -26,7 +27,6 @@ from archlint.importers.expanders.helm.traced import (
     without_gaps,
 )
 from archlint.production.parts import UNKNOWN_TEXT, Part, SourceFile
-from archlint.common.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,6 +8,7 @@ from itertools import pairwise
 
 from archlint.importers.expanders.helm.traced import MISSING, is_undecided, is_unknown, places_in, without_gaps
 from archlint.production.parts import UNKNOWN_TEXT, Part
+lazy from archlint.production.provenance import is_safeguard
 
 _ENTRY = re.compile(r"^( *)(?:- |[\w./-]{1,300}:(?!\S))", re.MULTILINE)
 _KEY = re.compile(r"^[ -]*+(\w{1,300}):", re.MULTILINE)
@@ -51,8 +52,6 @@ def output_of(likely: Sequence[str], other: Sequence[str]) -> Sequence[str]:
 
 def hidden_safeguards(branch: Sequence[str]) -> list[Part]:
     """Return the template lines and values of a branch that was dropped, if it sets a safeguard."""
-    from archlint.production.provenance import is_safeguard
-
     keys = _KEY.findall("".join(branch))
     # Some safeguards are only recognised together with the key above them.
     return list(places_in(branch)) if any(map(is_safeguard, pairwise(["", *keys]))) else []

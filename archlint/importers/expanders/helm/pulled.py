@@ -7,13 +7,15 @@ import re
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 
+from archlint.common.records import dataclass
 from archlint.files.boundary import why_outside
 from archlint.files.paths import relative_path
 from archlint.importers.expanders.helm.archives import MAX_FILES, MAX_UNPACKED, ArchiveError, Unpacker
 from archlint.importers.reading.files import ParsedFile, decode
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import SourceError
-from archlint.common.records import dataclass
+lazy from archlint.importers.expanders.helm.budget import Budget
+lazy from archlint.importers.expanders.helm.functions import call
 
 PULL_ADVICE = "fetch the chart with `helm pull` and pass the download folder to `--charts`"
 _SEARCH_DEPTH = 3
@@ -111,7 +113,4 @@ class PulledCharts:
 
 def fits_version(version: str, constraint: str) -> bool:
     """Return whether a version meets a version or range. An empty constraint accepts any."""
-    from archlint.importers.expanders.helm.budget import Budget
-    from archlint.importers.expanders.helm.functions import call
-
     return constraint in ("", version) or call("semverCompare", [constraint[:200], version[:200]], Budget()) is True

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
+from archlint.common.records import dataclass, replace
 from archlint.importers.expanders.helm.pulled import fits_version
 from archlint.production.inputs import HELM, LOCAL, Inputs, pin
 from archlint.production.parts import Origin, Part
-from archlint.common.records import dataclass, replace
-
-if TYPE_CHECKING:
-    from archlint.importers.expanders.helm.chart import Chart
+lazy from archlint.importers.expanders.helm.chart import Chart
 
 _PACKED = re.compile(r"([\w-]{1,100})-v?(\d+\.\d+\.\d+)\.tgz")
 

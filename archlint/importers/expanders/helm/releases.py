@@ -6,8 +6,8 @@ import posixpath
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
+from archlint.common.records import replace
 from archlint.files.activity import Activity
 from archlint.importers.expanders.helm.chart import CHART, RENDER_ADVICE, VALUES, VALUES_ADVICE, Chart, ChartLoader
 from archlint.importers.expanders.helm.elsewhere import objects_from, workload_sections
@@ -32,12 +32,9 @@ from archlint.production.identity import Address
 from archlint.production.inputs import HELM, Inputs
 from archlint.production.model import assumed_names_of
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part, nested_mappings
-from archlint.common.records import replace
-
-if TYPE_CHECKING:
-    from archlint.importers.expanders.helm.interpreter import Templates
-    from archlint.importers.expanders.helm.rendering import MissingDependency
-    from archlint.importers.selection.set_options import SetOption
+lazy from archlint.importers.expanders.helm.interpreter import Templates
+lazy from archlint.importers.expanders.helm.rendering import MissingDependency, Rendering
+lazy from archlint.importers.selection.set_options import SetOption
 
 __all__ = ["Charts", "Release"]
 
@@ -189,8 +186,6 @@ class Charts:
     @cached_property
     def templates(self) -> Templates:
         """Return the shared template parser. Go templates outside charts use it too, and share its limits."""
-        from archlint.importers.expanders.helm.interpreter import Templates
-
         return Templates()
 
     def _chart_of(self, release: Release) -> Chart | None:
@@ -297,8 +292,6 @@ class Charts:
 
     def _render_chart(self, release: Release, chart: Chart, inputs: list[Inputs]) -> list[Part]:
         """Render a release of an available chart and return its objects. Record its inputs and all that is unread."""
-        from archlint.importers.expanders.helm.rendering import Rendering
-
         layers = self._layers(release, chart)
         values = self._final_values(release, chart, layers)
         if chart.hides_values:  # its templates would take every value for absent

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from typing import Any
 
+from archlint.common.records import dataclass, field
 from archlint.files.import_cache import Memory
 from archlint.files.log import debug
 from archlint.importers.expanders.helm.budget import Budget, text_key
@@ -14,7 +15,6 @@ from archlint.importers.expanders.helm.chart import Chart
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.packing import Packer
 from archlint.production.parts import Part
-from archlint.common.records import dataclass, field
 
 
 @dataclass(slots=True)

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any
 
+from archlint.common.records import dataclass, replace
 from archlint.importers.expanders.helm import builtin_objects
 from archlint.importers.expanders.helm.budget import LimitError
 from archlint.importers.expanders.helm.chart import CHART, RENDER_ADVICE, VALUES, VALUES_ADVICE, Chart
@@ -28,7 +29,6 @@ from archlint.importers.selection.given_values import is_secret_or_release
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceError
-from archlint.common.records import dataclass, replace
 
 TEMPLATE = "Helm template"
 _CHANGES_OTHERS = re.compile(

@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
+from archlint.common.records import dataclass
 from archlint.importers.expanders.helm.chart import CHART, VALUES, Chart, ChartLoader
 from archlint.importers.expanders.helm.values import COUNTS, hidden_layer, stated
 from archlint.importers.reading.placeholders import TEMPLATE_ENDINGS
@@ -17,7 +18,6 @@ from archlint.importers.selection.purposes import purpose_of
 from archlint.knowledge.words import word_set
 from archlint.production.certainty import is_certain
 from archlint.production.parts import Part
-from archlint.common.records import dataclass
 
 _USED_KEY = re.compile(r"\.Values\.(\w+)")
 _GENERIC_WORDS = word_set("path of values")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from archlint.common.records import dataclass, field, replace
 from archlint.importers.expanders.kustomize.editing import put, with_entry, with_items
 from archlint.importers.expanders.kustomize.merging import json_patch, misses_path, strategic_merge
 from archlint.importers.expanders.kustomize.resources import Resource, is_plain, named_like
@@ -14,7 +15,6 @@ from archlint.importers.selection.gaps import Gap
 from archlint.production.inputs import Inputs
 from archlint.production.objects import DEFAULT
 from archlint.production.parts import UNKNOWN, Fields, Part
-from archlint.common.records import dataclass, field, replace
 
 BUILD_ADVICE = "pass the output of `kustomize build` to `--from kubernetes` in a separate run"
 _GROUPS = {"Deployment": "apps", "StatefulSet": "apps", "DaemonSet": "apps", "CronJob": "batch", "Job": "batch"}

@@ -7,6 +7,7 @@ from collections.abc import Container, Iterator
 from functools import partial
 from typing import Protocol
 
+from archlint.common.records import replace
 from archlint.importers.expanders.helm.elsewhere import open_mapping
 from archlint.importers.expanders.helm.releases import Charts, Release
 from archlint.importers.expanders.kustomize import replacements, transformers
@@ -24,7 +25,6 @@ from archlint.importers.selection.gaps import Gap, key_of_location
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN, Part, SourceError, SourceFile
-from archlint.common.records import replace
 
 _USUAL_OBJECTS = 2_000
 _STEPS_OF_AN_OBJECT = 100

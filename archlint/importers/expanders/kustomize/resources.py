@@ -10,6 +10,7 @@ from archlint.importers.expanders.kustomize.editing import Change, changed
 from archlint.production.objects import DEFAULT, texts_of
 from archlint.production.parts import Part
 from archlint.production.selectors import Requirement
+lazy from archlint.importers.expanders.helm.functions import matches
 
 KUSTOMIZATION_NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _REQUIREMENT = re.compile(r"(!?)\s?([\w./-]+)\s?(?:(==?|!=)\s?([^,\s]*)|(in|notin)\s?\(([^()]*)\))?")
@@ -156,8 +157,6 @@ def matches_pattern(pattern: str | None, text: str) -> bool:
 def _matches_go_regex(pattern: str, text: str) -> bool:
     """Return whether a text fully matches a regular expression in Go's syntax."""
     # The engine of the templates has Go's syntax, and no pattern makes it run forever.
-    from archlint.importers.expanders.helm.functions import matches
-
     return matches(f"^(?:{pattern})$", text)
 
 

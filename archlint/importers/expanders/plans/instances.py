@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from archlint.common.records import dataclass
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.parts import Part
-from archlint.common.records import dataclass
 
 MAX_MODULES = 50
 _STEP = re.compile(r"module\.([^.\[]+)(\[(?:\"(?:[^\"\\]|\\.)*\"|[^\]]*)\])?\.?")

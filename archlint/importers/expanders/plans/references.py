@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.production.parts import Part
 from archlint.common.records import dataclass
+from archlint.production.parts import Part
 
 MAX_STEPS = 2_000
 _INDEX = re.compile(r"\[(?:\"((?>(?:[^\"\\]|\\.)*))\"?|([^\]]*+))\]?")

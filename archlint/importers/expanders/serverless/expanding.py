@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from fnmatch import fnmatchcase
 from functools import partial
 
+from archlint.common.records import dataclass, replace
 from archlint.importers.expanders.serverless import compose
 from archlint.importers.expanders.serverless.files import DATA_SUFFIXES, FORM, is_a_service
 from archlint.importers.expanders.serverless.service import template_of
@@ -17,7 +18,6 @@ from archlint.importers.reading.extents import extent_of_values
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import SourceError, SourceFile
-from archlint.common.records import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,10 +6,10 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 
+from archlint.common.records import dataclass
 from archlint.importers.expanders.serverless.variables import Service, Variables
 from archlint.importers.selection.environments import WantedEnvironment, read_path
 from archlint.production.parts import Part, nested_mappings
-from archlint.common.records import dataclass
 
 _STAGE_MARKER = "x0stage0x"
 _DEPLOYED_SECTIONS = ("provider", "functions", "resources", "stepFunctions")

@@ -8,11 +8,11 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Sequence
 
+from archlint.common.records import dataclass, replace
 from archlint.importers.expanders.serverless.files import DATA_SUFFIXES
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.tokens import is_set_by_pipeline, with_tokens_unknown
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part, PartlyKnown, SourceError, SourceFile, gaps_of
-from archlint.common.records import dataclass, replace
 
 MAX_STEPS = 200_000
 """The limit for one service of values that are visited, plus hundreds of characters that are written."""

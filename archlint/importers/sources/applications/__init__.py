@@ -67,6 +67,7 @@ from archlint.importers.sources.applications.versions import state_runtime_of, s
 from archlint.production.parts import SourceFile
 from archlint.production.programs import Program, Value
 from archlint.production.verdicts.unread_settings import removed_commands, unread_by_image, unread_by_program
+lazy from archlint.importers.sources.applications.ties import report_tie
 
 _STORES = ("datastores", "caches", "brokers")
 
@@ -132,8 +133,6 @@ def _state_programs(programs: Sequence[Program], draft: Draft, repository: Repos
             record_probe_of_image(application, draft.addresses.get(component.name), draft.production)
     retries.state()
     for folder, claims in folders.open_claims().items():
-        from archlint.importers.sources.applications.ties import report_tie
-
         report_tie(folder, [Application(*claim, files) for claim in claims], with_source, draft, repository)
 
 

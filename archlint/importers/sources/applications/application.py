@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 from functools import cached_property
 
+from archlint.common.records import dataclass, field
 from archlint.importers.drafting.technologies import of_image
 from archlint.importers.sources.applications import dependencies
 from archlint.importers.sources.applications.code import Code, Files
@@ -21,7 +22,6 @@ from archlint.knowledge.libraries.library import Library
 from archlint.knowledge.words import word_list
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment, Mount, Program, Value, by_shell, program_name
-from archlint.common.records import dataclass, field
 
 
 class Application:

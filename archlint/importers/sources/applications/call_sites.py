@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from itertools import islice
 
+from archlint.common.records import replace
 from archlint.importers.sources.applications import spring
 from archlint.importers.sources.applications.application import Application, LibraryUse
 from archlint.importers.sources.applications.code import Code
@@ -17,7 +18,6 @@ from archlint.importers.sources.applications.formats.source import FileConstants
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Value
-from archlint.common.records import replace
 from archlint.source_code.settings.mentions import Form
 from archlint.source_code.settings.text_reader import expression_end
 from archlint.source_code.settings.values import is_open

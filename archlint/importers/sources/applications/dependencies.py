@@ -7,9 +7,9 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from fnmatch import fnmatchcase
 
+from archlint.common.records import dataclass
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass
 
 Requirements = Iterator[tuple[str, str, int]]
 """Package names, each with its version constraint and its offset in the text."""

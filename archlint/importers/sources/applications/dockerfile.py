@@ -7,12 +7,12 @@ import posixpath
 import re
 from collections.abc import Iterator, Mapping
 
+from archlint.common.records import dataclass, field, replace
 from archlint.importers.drafting.configuration import words_of
 from archlint.importers.sources.applications.shell import expand
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import Origin
 from archlint.production.programs import Environment, Value, by_shell
-from archlint.common.records import dataclass, field, replace
 
 _INSTRUCTION = re.compile(r"^[ \t]*+([A-Za-z]++)[ \t]++((?>(?:[^\n\\]|\\[ \t\r]*+\n\s*+|\\)*))", re.MULTILINE)
 _FOR_DEVELOPERS = ("dev", "test", "local", "debug")

@@ -9,6 +9,7 @@ from fnmatch import fnmatchcase
 from functools import cached_property
 from importlib import import_module
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.quantities import duration, seconds_of
 from archlint.importers.sources.applications import formats
 from archlint.importers.sources.applications.application import LibraryUse
@@ -17,7 +18,6 @@ from archlint.knowledge.libraries.library import Setting
 from archlint.manifest.origins import COMMON
 from archlint.production.parts import Origin
 from archlint.production.programs import Value
-from archlint.common.records import dataclass
 from archlint.source_code.settings.values import CORES
 
 READERS = {

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 from itertools import combinations, starmap
 
+from archlint.common.records import dataclass, replace
 from archlint.files.paths import relative_path
 from archlint.importers.drafting.technologies import is_for_operators, is_from_vendor, of_image
 from archlint.importers.selection.repository import Repository
@@ -20,7 +21,6 @@ from archlint.knowledge.words import word_set
 from archlint.manifest.names import normal
 from archlint.production.parts import Part
 from archlint.production.programs import Build, Program, image_name, seems_in_house
-from archlint.common.records import dataclass, replace
 
 _DOCKERFILES = (
     "Dockerfile.production", "Dockerfile.prod", "production.Dockerfile", "prod.Dockerfile", "Dockerfile",

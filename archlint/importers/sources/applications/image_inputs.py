@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
+from archlint.common.records import dataclass
 from archlint.production.parts import Origin, SourceFile
 from archlint.production.programs import ImageExpression
 from archlint.production.provenance import HELM_VALUE, RELATIVE_VALUE, line_at, with_definitions
-from archlint.common.records import dataclass
 
 _WORD = re.compile(r"\w[\w.-]*")
 _SYNTAX = re.compile(r"""^["']?image["']?: |(?:!|\bFn::)\w+|\bRef\b|\| *\w+| #.*|, ["']?\w{1,80}["']?: .*|["']""")

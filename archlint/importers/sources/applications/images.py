@@ -5,15 +5,12 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence, Set
 from functools import cache, cached_property
-from typing import TYPE_CHECKING
 
 from archlint.importers.drafting.technologies import is_from_vendor, is_known_tool
 from archlint.knowledge.words import word_set
 from archlint.production.parts import UNKNOWN_TEXT, SourceFile
 from archlint.production.programs import ImageExpression, Program, image_name, image_path, normal_image, seems_in_house
-
-if TYPE_CHECKING:
-    from archlint.importers.sources.applications.image_inputs import ImageInputs
+lazy from archlint.importers.sources.applications.image_inputs import ImageInputs, inputs_of
 
 ImageIdentity = tuple[str, str, frozenset[str]]
 """An image, and the scope and inputs of its unknown parts."""
@@ -36,8 +33,6 @@ class SharedImages:
                 self._programs.setdefault(identity, []).append(program)
 
     def _trace(self, expression: ImageExpression) -> ImageInputs:
-        from archlint.importers.sources.applications.image_inputs import inputs_of
-
         return inputs_of(expression, self._helpers)
 
     def programs_with(self, identity: ImageIdentity) -> list[Program]:

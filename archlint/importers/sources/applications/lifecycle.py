@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from fnmatch import fnmatchcase
 
+from archlint.common.records import replace
 from archlint.importers.drafting.draft import Component
 from archlint.importers.reading.expanded import placed
 from archlint.importers.sources.applications.application import Application
@@ -13,7 +14,6 @@ from archlint.knowledge.libraries.building import languages
 from archlint.production.identity import COMPOSE, Address
 from archlint.production.model import Production
 from archlint.production.programs import program_name
-from archlint.common.records import replace
 
 
 def state_lifecycle(application: Application, component: Component) -> None:

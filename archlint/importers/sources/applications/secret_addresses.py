@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
+from archlint.common.name_words import words_of_name
 from archlint.importers.selection.record import DeclaredLink
 from archlint.manifest.names import normal
-from archlint.common.name_words import words_of_name
 from archlint.production.parts import Origin
 
 _ADDRESS_NAME = re.compile(r"(?i)(?<![\w-])[\w-]{1,80}?\.?(?:base[_-]?)?(?:url|uri|endpoint|host|address|dsn)\b")

@@ -6,11 +6,12 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from fnmatch import fnmatchcase
 
+from archlint.common.records import dataclass
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment, Value
-from archlint.common.records import dataclass
 from archlint.source_code.settings.values import CORES
+lazy from archlint.source_code.settings.expressions import arithmetic
 
 _TOKEN = re.compile(
     r"""\\\r?\n|#.*|<<-?[ ]?["']?(?P<heredoc>\w++)["']?|(?P<redirect>\d?[<>]{1,2}&?[ ]?[^\s;|&]*+|&>[ ]?\S*+)"""
@@ -418,6 +419,4 @@ def _function_body(names: list[str], waiting: Iterator[_Line]) -> list[_Line]:
 
 
 def _calculated(expression: re.Match[str]) -> str:
-    from archlint.source_code.settings.expressions import arithmetic
-
     return arithmetic(expression[1])

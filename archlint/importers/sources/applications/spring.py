@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from archlint.common.records import replace
 from archlint.importers.drafting.addresses import addresses
 from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.figures import LibraryValues
@@ -14,7 +15,6 @@ from archlint.importers.sources.applications.texts import Text
 from archlint.knowledge.libraries.building import languages
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.programs import Value
-from archlint.common.records import replace
 from archlint.source_code.settings.mentions import Form
 from archlint.source_code.settings.text_reader import expression_end
 from archlint.source_code.settings.values import Evaluated, Name

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
+from archlint.common.phrases import listed_names
+from archlint.common.records import NamedTuple
 from archlint.importers.drafting.addresses import named_hosts
 from archlint.importers.drafting.declared import links_from
 from archlint.importers.drafting.draft import Component, Draft, Section
@@ -16,10 +18,8 @@ from archlint.importers.sources.applications.secret_addresses import address_nam
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.libraries.building import languages
 from archlint.manifest.names import normal
-from archlint.common.phrases import listed_names
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Value
-from archlint.common.records import NamedTuple
 
 SERVING_SECTIONS = ("services", "externals", "networks")
 _SAME_PROTOCOL = {

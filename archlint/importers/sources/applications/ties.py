@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from archlint.common.phrases import listed
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.reading.extents import extent_of_files
 from archlint.importers.selection.gaps import Gap
@@ -14,7 +15,6 @@ from archlint.importers.sources.applications.call_sites import calls_of
 from archlint.importers.sources.applications.figures import LibraryValues
 from archlint.importers.sources.applications.images import may_share_publisher
 from archlint.importers.sources.applications.uses import uses_of
-from archlint.common.phrases import listed
 from archlint.production.parts import Origin
 from archlint.production.programs import program_name
 

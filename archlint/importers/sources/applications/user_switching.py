@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 
+from archlint.common.records import dataclass, replace
 from archlint.importers.sources.applications.shell import Command
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.words import word_set
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.programs import Environment, Value, by_shell, program_name
-from archlint.common.records import dataclass, replace
 
 _ALWAYS = "always"
 _SCRIPT_OPTIONS = ("-c", "--command", "--session-command")

@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator
 
+from archlint.common.records import dataclass, field
 from archlint.importers.drafting.draft import Component, Draft, Statement
 from archlint.importers.drafting.names import as_name, slug
 from archlint.importers.sources.asyncapi.servers import Server
 from archlint.manifest.text.credentials import without_credentials
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass, field
 
 _PARAMETER = re.compile(r"\{([^{}]*)\}")
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from archlint.common.records import dataclass, field
 from archlint.importers.drafting.references import References
 from archlint.importers.sources.asyncapi.servers import Server, read_servers
 from archlint.production.parts import Part
-from archlint.common.records import dataclass, field
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable, Iterator
 
+from archlint.common.phrases import listed_names
 from archlint.importers.drafting.contracts import draft_application, first_sentence
 from archlint.importers.drafting.draft import Component, Draft, Statement
 from archlint.importers.drafting.references import References
@@ -21,7 +22,6 @@ from archlint.importers.sources.asyncapi.bindings import (
 from archlint.importers.sources.asyncapi.brokers import Brokers
 from archlint.importers.sources.asyncapi.documents import Channel, Document, Operation, bindings_of
 from archlint.importers.sources.asyncapi.servers import DIRECT, FAMILIES, Server, production_servers
-from archlint.common.phrases import listed_names
 from archlint.production.parts import Part
 
 

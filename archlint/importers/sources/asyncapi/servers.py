@@ -6,11 +6,11 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from types import MappingProxyType
 
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass
 from archlint.importers.drafting.references import References
 from archlint.importers.drafting.technologies import of_words
-from archlint.common.name_words import words_of_name
 from archlint.production.parts import Part
-from archlint.common.records import dataclass
 
 FAMILIES: Mapping[str, str] = MappingProxyType(
     {

@@ -7,6 +7,7 @@ from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.sources.backstage.catalogue import Catalogue, is_entity
 from archlint.production.parts import SourceFile
+lazy from archlint.importers.sources.backstage.drafting import BackstageDrafter
 
 
 def recognises(file: SourceFile) -> bool:
@@ -14,8 +15,6 @@ def recognises(file: SourceFile) -> bool:
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
-    from archlint.importers.sources.backstage.drafting import BackstageDrafter
-
     BackstageDrafter(Catalogue(draft).read(sources), draft).run()
 
 

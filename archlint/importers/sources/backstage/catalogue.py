@@ -7,11 +7,11 @@ import re
 from collections import deque
 from collections.abc import Iterator
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.sources import Sources
 from archlint.production.parts import Origin, Part, SourceError, SourceFile
-from archlint.common.records import dataclass
 
 _REFERENCE = re.compile(r"(?:([A-Za-z][\w.-]*):)?(?:([\w.-]+)/)?([\w.-]+)")
 _KNOWN_KINDS = ("component", "resource", "api", "system", "domain", "group", "user", "location", "template")

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from archlint.common.phrases import listed_names
 from archlint.importers.drafting import kinds
 from archlint.importers.drafting.draft import Component, Draft, Section
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.notes import first_subjects, undefined_dependency
 from archlint.importers.sources.backstage.catalogue import Entity, Reference, parse_reference
-from archlint.common.phrases import listed_names
 from archlint.production.parts import Part
 
 _NOT_RUN = frozenset(

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass, replace
 from archlint.importers.drafting.addresses import addresses, is_about_callers
 from archlint.importers.drafting.draft import Component
 from archlint.importers.drafting.resources import Cloud, Resource
@@ -13,10 +15,8 @@ from archlint.importers.sources.cloud.aws_dead_letters import destinations_of
 from archlint.importers.sources.cloud.aws_entries import only_target_behind
 from archlint.importers.sources.cloud.aws_tasks import containers
 from archlint.importers.sources.cloud.topics import consume, is_topic, topic_of
-from archlint.common.name_words import words_of_name
 from archlint.production.parts import Origin
 from archlint.production.values import Value
-from archlint.common.records import dataclass, replace
 
 _PUBLISHES = ("sqs:SendMessage", "sns:Publish", "kinesis:PutRecord", "events:PutEvents", "firehose:PutRecord")
 _CONSUMES = ("sqs:ReceiveMessage", "kinesis:GetRecords", "kinesis:GetShardIterator", "kinesis:SubscribeToShard")

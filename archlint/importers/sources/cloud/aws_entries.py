@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 
+from archlint.common.phrases import listed_names
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.names import as_name, common_prefix
 from archlint.importers.drafting.resources import Cloud, Resource
@@ -19,7 +20,6 @@ from archlint.importers.sources.cloud.facts import (
     state_zones,
 )
 from archlint.importers.sources.cloud.public import public_services
-from archlint.common.phrases import listed_names
 from archlint.production.identity import without_image_tag
 from archlint.production.parts import Origin
 from archlint.production.values import Value

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.common.records import NamedTuple
 from archlint.importers.drafting.draft import Component
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.sources.cloud.amounts import amount_of, is_set, state_ceiling
 from archlint.production.values import Value
-from archlint.common.records import NamedTuple
 
 _STAGES = ("aws_api_gateway_stage", "aws_apigatewayv2_stage", "AWS::ApiGateway::Stage", "AWS::ApiGatewayV2::Stage")
 _ROUTES = ("aws_apigatewayv2_route", "AWS::ApiGatewayV2::Route")

@@ -7,6 +7,8 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from itertools import chain
 
+from archlint.common.phrases import listed_names
+from archlint.common.records import dataclass, replace
 from archlint.importers.drafting.addresses import GivenSetting, is_about_callers, is_secret, settings_of_command
 from archlint.importers.drafting.cloud_addresses import AddressForm, CloudAddress, cloud_addresses
 from archlint.importers.drafting.draft import Component, Draft
@@ -14,9 +16,7 @@ from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.technologies import collects_telemetry
 from archlint.importers.drafting.telemetry import is_telemetry
 from archlint.importers.sources.cloud.access import add_edge_if_missing, edge_targets, setting_values
-from archlint.common.phrases import listed_names
 from archlint.production.programs import Program
-from archlint.common.records import dataclass, replace
 
 _STORE_SECTIONS = ("datastores", "caches", "brokers")
 _DATABASES_ON_SERVERS = ("azurerm_mssql_database", "azurerm_sql_database")

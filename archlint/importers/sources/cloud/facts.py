@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from decimal import Decimal
 
 from archlint.analysis.operations.support import support_of_runtime
+from archlint.common.records import replace
 from archlint.importers.drafting.configuration import known_keys
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Statement
 from archlint.importers.drafting.names import as_name
@@ -15,7 +16,6 @@ from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.knowledge.catalogue import Catalogue
 from archlint.production.parts import Origin
 from archlint.production.values import Value
-from archlint.common.records import replace
 
 GIB = 1024**3
 MIB = 1024**2

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
+from archlint.common.records import replace
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.task_definitions import task_definitions
 from archlint.importers.sources.cloud.aws_compute import tasks_of
@@ -12,7 +13,6 @@ from archlint.importers.sources.cloud.aws_tasks import DEFAULT_STOP_TIMEOUT, con
 from archlint.production import values
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.programs import Build, Environment, ImageExpression, Program, Value, is_proxy
-from archlint.common.records import replace
 
 _REPOSITORY = re.compile(r"\$\{([^{}.]+)\.(?:repository_url|RepositoryUri)\}")
 _START_GRACE = "health_check_grace_period_seconds"

@@ -12,6 +12,7 @@ from functools import partial
 from itertools import pairwise
 from pathlib import PurePath
 
+from archlint.common.name_words import words_of_name
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.importer import DATA_FILES, Importer
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
@@ -25,13 +26,16 @@ from archlint.importers.sources.cloud.topics import ALARMS
 from archlint.importers.sources.cloudformation import sam
 from archlint.importers.sources.cloudformation.elsewhere import note_values_from_other_stacks
 from archlint.importers.sources.cloudformation.template import Template, is_template, without
-from archlint.common.name_words import words_of_name
 from archlint.production.certainty import Guess
 from archlint.production.identity import CLOUDFORMATION, Address
 from archlint.production.inputs import Inputs
 from archlint.production.model import tracers_of
 from archlint.production.parts import Fields, Part, SourceFile
 from archlint.production.values import Value
+lazy from archlint.importers.sources.cloudformation.parameters import production_templates
+lazy from archlint.importers.sources.cloudformation.provenance import provenance_of
+lazy from archlint.importers.sources.cloudformation.templates import templates_of
+lazy from archlint.importers.sources.cloudformation.unexpanded import skip_unexpanded_parts
 
 _NON_CALLERS = ("aws_lambda_permission", "aws_iam_role_policy", "aws_iam_policy", "aws_iam_role", "AWS::Logs::LogGroup")
 """Types that name a function and do not call it."""
@@ -50,17 +54,11 @@ def recognises(file: SourceFile) -> bool:
 
 def choose(repository: Repository, files: Mapping[str, SourceFile], draft: Draft) -> Iterable[SourceFile]:
     """Return the templates of production among a repository's files, each with its parameters."""
-    from archlint.importers.sources.cloudformation.parameters import production_templates
-
     return production_templates(repository, files)
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
     """Write the production resources of all templates into the draft, and record what was left out or unread."""
-    from archlint.importers.sources.cloudformation.provenance import provenance_of
-    from archlint.importers.sources.cloudformation.templates import templates_of
-    from archlint.importers.sources.cloudformation.unexpanded import skip_unexpanded_parts
-
     cloud = Cloud()
     templates = templates_of(sources)
     serverless = sam.Serverless(sources)

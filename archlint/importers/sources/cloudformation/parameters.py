@@ -10,6 +10,7 @@ import posixpath
 import re
 from collections.abc import Iterable, Iterator, Mapping
 
+from archlint.common.name_words import words_of_name
 from archlint.importers.drafting.configuration import words_of
 from archlint.importers.drafting.importer import DATA_FILES
 from archlint.importers.reading.expanded import DeployedTemplate
@@ -20,7 +21,6 @@ from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.cloudformation.intrinsics import function_of
 from archlint.importers.sources.cloudformation.template import definition_of, is_template
 from archlint.knowledge.words import word_set
-from archlint.common.name_words import words_of_name
 from archlint.production.parts import Part, PartlyKnown, SourceError, SourceFile
 
 FORM = "CloudFormation template"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.sources import Sources
@@ -16,7 +17,6 @@ from archlint.importers.sources.cloudformation.intrinsics import substituted
 from archlint.importers.sources.cloudformation.template import Template, definition_of, merged, without
 from archlint.production.parts import Origin, Part, SourceError
 from archlint.production.values import Value
-from archlint.common.records import dataclass
 
 TYPES: Mapping[str, str] = {
     "AWS::Serverless::Function": "aws_lambda_function",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from archlint.importers.reading.tokens import TOKEN, is_set_by_pipeline
 from archlint.importers.sources.cloudformation.intrinsics import (
@@ -18,9 +18,8 @@ from archlint.importers.sources.cloudformation.intrinsics import (
 )
 from archlint.production.parts import Fields, Items, Origin, Part, SourceFile
 from archlint.production.values import Link
-
-if TYPE_CHECKING:
-    from archlint.importers.sources.cloudformation.exports import Exports
+lazy from archlint.importers.sources.cloudformation.exports import Exports
+lazy from archlint.importers.sources.cloudformation.loops import expanded
 
 _PSEUDO = "AWS::"
 
@@ -59,8 +58,6 @@ class Template:
         self._conditions.clear()
         if LOOP not in self.file.text:
             return
-        from archlint.importers.sources.cloudformation.loops import expanded
-
         # The conditions come first, because the other loops may choose their collections with them.
         for section in ("Conditions", "Resources", "Outputs"):
             if self.part[section].is_mapping:

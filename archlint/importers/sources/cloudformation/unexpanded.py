@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.common.records import replace
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.extents import Extent, extent_of_files, extent_of_values
@@ -16,7 +17,6 @@ from archlint.importers.sources.cloudformation.template import Template
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.knowledge.words import word_set
 from archlint.production.parts import Part
-from archlint.common.records import replace
 
 _PROCESSED_ADVICE = "pass the TemplateBody from `aws cloudformation get-template --template-stage Processed`"
 _TRANSFORMS = ("Fn::Transform", "!Transform")

@@ -19,6 +19,8 @@ from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.compose.folders import files_in, has_compose_file_name
 from archlint.importers.sources.compose.project import Project, Stack, included_by
 from archlint.production.parts import Part, SourceError, SourceFile
+lazy from archlint.importers.sources.compose.drafting import ComposeDrafter
+lazy from archlint.importers.sources.compose.stacks import Projects
 
 _TOP_LEVEL_KEYS = frozenset(
     {"version", "name", "services", "networks", "volumes", "configs", "secrets", "include", "models"}
@@ -76,15 +78,11 @@ def choose(repository: Repository, files: Mapping[str, SourceFile], draft: Draft
     """Return the Compose projects of a repository that are to be drafted, each as its stack of files."""
     if not files:
         return []
-    from archlint.importers.sources.compose.stacks import Projects
-
     return Projects(repository, files, draft).stacks()
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
     """Write the services of each Compose project into the draft."""
-    from archlint.importers.sources.compose.drafting import ComposeDrafter
-
     taken_names: dict[str, None] = {}
     stacks = list(_stacks(sources))
     for stack in stacks:

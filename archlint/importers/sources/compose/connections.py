@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping
 
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass
 from archlint.importers.drafting.addresses import (
     Address,
     addresses,
@@ -18,9 +20,7 @@ from archlint.importers.sources.compose.interpolation import UNKNOWN, Text
 from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.mounts import addresses_in_mounts
 from archlint.importers.sources.compose.service import Service
-from archlint.common.name_words import words_of_name
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass
 
 _ADDRESS_WORDS = frozenset(
     {

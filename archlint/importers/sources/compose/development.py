@@ -6,6 +6,7 @@ import posixpath
 import re
 from collections.abc import Iterator, Sequence
 
+from archlint.common.name_words import words_of_name
 from archlint.files.paths import with_slashes
 from archlint.importers.drafting.technologies import of_image
 from archlint.importers.selection.compose import FOR_DEVELOPMENT
@@ -14,7 +15,6 @@ from archlint.importers.sources.compose.environment import environment_of
 from archlint.importers.sources.compose.layers import Layers, Scope
 from archlint.importers.sources.compose.volumes import volume_of
 from archlint.knowledge.words import word_set
-from archlint.common.name_words import words_of_name
 from archlint.production.parts import Part
 
 _SOURCE_FOLDERS = word_set("folder of source")

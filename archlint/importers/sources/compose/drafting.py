@@ -8,6 +8,8 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from itertools import chain
 
+from archlint.common.phrases import listed, listed_names
+from archlint.common.records import dataclass, replace
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Exposure
 from archlint.importers.drafting.lone_copies import state_lone_copies
 from archlint.importers.drafting.names import as_name
@@ -43,12 +45,10 @@ from archlint.importers.sources.compose.project import Project
 from archlint.importers.sources.compose.proxies import labels_behind_proxy, proxy_label_origin, proxy_routes
 from archlint.importers.sources.compose.recognition import HOLDS_DATA, Kind, kind_of
 from archlint.importers.sources.compose.service import Service
-from archlint.common.phrases import listed, listed_names
 from archlint.production.identity import COMPOSE, Address
 from archlint.production.model import data_directories_of
 from archlint.production.parts import Origin
 from archlint.production.programs import Program
-from archlint.common.records import dataclass, replace
 
 HOST = "compose-host"
 _MAX_NAMES = 6

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
+from archlint.common.records import dataclass
 from archlint.importers.sources.compose.interpolation import Text, fill_variables, interpolate, without_tokens
 from archlint.importers.sources.compose.layers import Layers, Scope
 from archlint.production.parts import Origin, Part, SourceFile
-from archlint.common.records import dataclass
 
 _LINE = re.compile(r"^[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*(?:=[ \t]*([^\r\n]*+))?\r?$", re.MULTILINE)
 _QUOTED = re.compile(r"'([^']*)'|\"((?:[^\"\\]|\\.)*)\"")

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
+from archlint.common.records import dataclass
 from archlint.importers.reading.tokens import TOKEN
 from archlint.production.parts import UNKNOWN_TEXT, PartlyKnown
-from archlint.common.records import dataclass
 
 UNKNOWN = "\u01c0"
 """The marker in a text for a variable without a value. It is a letter that no host name has."""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.files.paths import relative_path, with_slashes
 from archlint.importers.drafting.draft import Draft
@@ -18,9 +17,7 @@ from archlint.importers.sources.compose.environment import variables_of
 from archlint.importers.sources.compose.layers import Layers, Scope
 from archlint.importers.sources.compose.volumes import volume_of
 from archlint.production.parts import Part, SourceError, SourceFile
-
-if TYPE_CHECKING:
-    from archlint.importers.sources.compose.unread_inputs import UnreadInputs
+lazy from archlint.importers.sources.compose.unread_inputs import UnreadInputs
 
 MAX_CHAIN = 100
 """The longest chain of services that extend each other, or of files that include each other."""
@@ -132,8 +129,6 @@ class Project:
         self._sources.skip(Gap(service.parts[-1].file.name, "", reason, advice, name=service.name, fed_by=lines))
 
     def _unread_inputs(self) -> UnreadInputs:
-        from archlint.importers.sources.compose.unread_inputs import UnreadInputs
-
         return UnreadInputs(self._sources, self.scope, self.files)
 
     def _is_set_for_environment(self, variable: str) -> bool:

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from itertools import pairwise
 from types import MappingProxyType
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.technologies import (
     KnownTechnology,
@@ -22,7 +23,6 @@ from archlint.importers.sources.compose.service import Service
 from archlint.knowledge.words import word_list
 from archlint.production.dumps import ENGINES_OF_TOOL
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass
 
 HOLDS_DATA = ("datastores", "caches", "brokers")
 

@@ -45,6 +45,7 @@ from archlint.importers.sources.compose.folders import (
 from archlint.importers.sources.compose.project import Stack, used_by
 from archlint.knowledge.words import word_list, word_set
 from archlint.production.parts import Part, SourceFile
+lazy from archlint.importers.sources.applications.deployed import deployed_services
 
 FORM = "Compose file"
 _BASE_WORDS = word_set("Compose file below others")
@@ -129,8 +130,6 @@ class Projects:
         )
 
     def _deployed_services(self) -> list[DeployedService]:
-        from archlint.importers.sources.applications.deployed import deployed_services
-
         return deployed_services(self._repository, self._draft)
 
     def _is_swarm_stack(self, layers: Sequence[str]) -> bool:

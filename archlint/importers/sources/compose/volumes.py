@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
+from archlint.common.records import dataclass
 from archlint.files.paths import is_absolute, with_slashes
 from archlint.production.parts import Part
-from archlint.common.records import dataclass
 
 # With a forward slash, a letter is a drive only if a target follows: `v:/data:ro` mounts the volume `v`.
 _SOURCE = r"(?>(?:[A-Za-z]:(?=\\|/[^:]*:(?![\w,]+$)))?)[^:]*"

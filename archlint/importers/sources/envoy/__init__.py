@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 
+from archlint.common.phrases import listed_names
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.names import as_name
@@ -21,7 +22,6 @@ from archlint.importers.sources.envoy.uses import (
     technologies_of,
     uses_of,
 )
-from archlint.common.phrases import listed_names
 from archlint.production.parts import Part, SourceFile
 
 _GENERIC_NAMES = frozenset(

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
+from archlint.common.records import dataclass, field
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Section
 from archlint.importers.drafting.names import as_name
 from archlint.importers.sources.envoy.fields import duration_of, field_at
 from archlint.production.parts import Part
-from archlint.common.records import dataclass, field
 
 _OWN_HOSTS = frozenset({"127.0.0.1", "localhost", "0.0.0.0", "::1"})
 _ADDRESS = re.compile(r"[\d.]+|[0-9a-fA-F]*:[0-9a-fA-F:]*")

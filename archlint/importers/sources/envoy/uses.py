@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.methods import demands_a_key, names_a_write
 from archlint.importers.sources.envoy.fields import field_at, retry_conditions, settings_of
 from archlint.importers.sources.envoy.words import resends
 from archlint.production.parts import Origin, Part
-from archlint.common.records import dataclass
 
 _PROTOCOL_FILTERS: tuple[tuple[str, Section, str], ...] = (
     ("redis_proxy", "caches", "redis"),

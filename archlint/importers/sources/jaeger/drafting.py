@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Sequence
 
+from archlint.common.phrases import counted
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.observed import ObservedGraph, is_outside
@@ -13,7 +14,6 @@ from archlint.importers.sources.jaeger.naming import PeerNames
 from archlint.importers.sources.jaeger.peers import Message, Peer, message_of, peer_of, protocol_of, writes
 from archlint.importers.sources.jaeger.spans import Span
 from archlint.importers.sources.jaeger.tracing import Traces
-from archlint.common.phrases import counted
 
 MIN_TRACES = 100
 PERCENTILES = ((0.5, "p50", MIN_TRACES), (0.95, "p95", MIN_TRACES), (0.99, "p99", 1000))

@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from typing import Literal
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.addresses import named_hosts
 from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.observed import is_bare_address
 from archlint.importers.drafting.technologies import of_slug, slug_of
 from archlint.importers.sources.jaeger.spans import Span
-from archlint.common.records import dataclass
 
 _EMBEDDED_DATABASES = frozenset({"sqlite", "h2", "hsqldb", "hsql", "derby", "duckdb", "leveldb", "rocksdb", "bbolt"})
 """Databases that run inside the program."""

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from types import MappingProxyType
 
-from archlint.production.parts import Origin, Part
 from archlint.common.records import dataclass
+from archlint.production.parts import Origin, Part
 
 Key = tuple[str, str]
 """The trace id and span id of a span."""

@@ -27,6 +27,9 @@ from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.production.objects import Object, Objects, Target, is_object, objects_of
 from archlint.production.parts import SourceFile
 from archlint.production.workloads import SCALED_OBJECT, SERVING, WORKING
+lazy from archlint.importers.sources.kubernetes.drafting import draft_objects
+lazy from archlint.importers.sources.kubernetes.kinds import unread_custom_resources, unsupported_objects
+lazy from archlint.importers.sources.kubernetes.loose import mark_possible_targets_unknown
 
 _GROUPS_OF_OTHER_SOURCES = ("openslo", "pyrra.dev", "sloth.slok.dev")
 """API groups that have sources of their own."""
@@ -46,9 +49,6 @@ def draft_from(sources: Sources, draft: Draft) -> None:
 
     Objects of other environments are left out, and unknown kinds that run something are recorded as unread.
     """
-    from archlint.importers.sources.kubernetes.drafting import draft_objects
-    from archlint.importers.sources.kubernetes.loose import mark_possible_targets_unknown
-
     objects = objects_of(sources.files, _target_of)
     draft.production.twins += (duplicate for duplicate, _ in objects.twice)
     mark_possible_targets_unknown((part for file in sources.files for part in file.documents), objects)
@@ -76,8 +76,6 @@ def _skip_objects_without_kind(sources: Sources, draft: Draft) -> None:
 
 def _skip_unsupported_kinds(objects: Objects, sources: Sources) -> None:
     """Record the objects of unknown kinds as unread. Only those that seem to run something are listed."""
-    from archlint.importers.sources.kubernetes.kinds import unread_custom_resources, unsupported_objects
-
     if not sources.named:
         for item in unread_custom_resources(objects):
             sources.skip(_gap_for(item, "add it to a manifest"))

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from archlint.common.records import replace
 from archlint.importers.sources.kubernetes.annotations import is_canary, nginx_annotation
 from archlint.importers.sources.kubernetes.entry import Entry
 from archlint.production.containers import image_name
 from archlint.production.objects import Object, Objects
 from archlint.production.workloads import Workload, services_of, workloads_of
-from archlint.common.records import replace
 
 _DEFAULT_TOTAL = 100
 _REDUNDANT = 2

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence, Set
+lazy from difflib import SequenceMatcher
 
+from archlint.common.records import dataclass, field, replace
 from archlint.importers.drafting.addresses import GivenSetting
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.sources.kubernetes.grouped_notes import note_objects
@@ -15,7 +17,6 @@ from archlint.production.objects import DEFAULT, Object, Objects, texts_of
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.selectors import Labelled, Labels, Selector
 from archlint.production.workloads import KNATIVE, POD_INDEX, POD_NAME, is_scaled_to_zero, selector_of_service
-from archlint.common.records import dataclass, field, replace
 
 TYPO_SIMILARITY = 0.75
 """The share of letters that two names have in common, in order, from which one counts as a typo of the other."""
@@ -335,8 +336,6 @@ def _differ_by_a_typo(selector: Labels, labels: Labels) -> bool:
     if actual is None:
         # The key is missing, so check whether its value appears under another key.
         return expected in labels.values()
-    from difflib import SequenceMatcher
-
     return SequenceMatcher(None, expected, actual).ratio() >= TYPO_SIMILARITY
 
 

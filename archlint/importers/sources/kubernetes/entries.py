@@ -32,6 +32,7 @@ from archlint.production.objects import Object, Objects
 from archlint.production.parts import Origin, Part
 from archlint.production.selectors import Labelled
 from archlint.production.workloads import KNATIVE, selector_of_service
+lazy from archlint.importers.sources.kubernetes.canaries import with_canary_weights
 
 CLIENTS = "outside"
 ROUTES = ("HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute")
@@ -314,8 +315,6 @@ def all_entries(objects: Objects) -> Iterator[tuple[Object, Iterator[Entry]]]:
     """Yield each Ingress, route and exposed Service, with the Services to which it sends outside requests."""
     ingresses = {item: list(_entries_of_ingress(item)) for item in objects.of("Ingress")}
     if any(map(is_canary, ingresses)):
-        from archlint.importers.sources.kubernetes.canaries import with_canary_weights
-
         ingresses = with_canary_weights(ingresses, objects)
     for item, entries in ingresses.items():
         yield item, iter(entries)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.production.parts import Origin, Part
 from archlint.common.records import dataclass
+from archlint.production.parts import Origin, Part
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from archlint.common.name_words import words_of_name
 from archlint.importers.sources.kubernetes.members import single_node_setting
 from archlint.importers.sources.kubernetes.workloads import Workload
-from archlint.common.name_words import words_of_name
 from archlint.production.containers import image_name
 from archlint.production.objects import Objects
 from archlint.production.parts import Part

@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator
 from functools import partial
 
+from archlint.common.records import replace
 from archlint.importers.sources.kubernetes.configuration import config_map_value, expand_variables
 from archlint.importers.sources.kubernetes.directory import Directory
 from archlint.importers.sources.kubernetes.lifecycle import has_stop_hook
@@ -26,7 +27,6 @@ from archlint.production.programs import (
 )
 from archlint.production.provenance import line_at
 from archlint.production.workloads import GRACE
-from archlint.common.records import replace
 
 TEMPORARY_VOLUME_TYPES = frozenset({"emptyDir", "configMap", "secret", "projected", "downwardAPI"})
 _PLACEHOLDER_MARKS = ("{{", "<%", "$")

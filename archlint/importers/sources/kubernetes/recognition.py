@@ -7,12 +7,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from types import MappingProxyType
 
 from archlint.analysis.operations.support import is_release
+from archlint.common.records import dataclass, replace
 from archlint.importers.drafting.technologies import KnownTechnology, Names, names_a_pooler, of_image, of_slug
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.products import identifying_names
 from archlint.production.containers import image_name
 from archlint.production.parts import Origin, Part
-from archlint.common.records import dataclass, replace
 
 _CLIENTS = re.compile(
     r"(?:.*/)?(?:psql|pg_\w+|mysql|mysqldump|mysqladmin|mongo|mongosh|mongodump|mongorestore|redis-cli|redis-benchmark|"

@@ -5,6 +5,7 @@ Sources: `HTTPRouteRetry` of the Gateway API; "Retries" in the reference of Link
 
 from __future__ import annotations
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.declared import declared_mesh_calls
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.methods import matches_a_write, names_a_write
@@ -12,7 +13,6 @@ from archlint.importers.drafting.quantities import seconds_of
 from archlint.importers.sources.kubernetes.directory import Directory, Target
 from archlint.production.objects import Object, Objects
 from archlint.production.parts import Origin, Part
-from archlint.common.records import dataclass
 
 SERVICE_PROFILE = "ServiceProfile.linkerd.io"
 _LINKERD_ANNOTATIONS = ("retry.linkerd.io/http", "retry.linkerd.io/timeout", "retry.linkerd.io/limit")

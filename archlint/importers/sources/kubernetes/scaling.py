@@ -6,6 +6,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 from types import MappingProxyType
 
+from archlint.common.phrases import listed_names
+from archlint.common.records import dataclass, replace
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft
 from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.quantities import share
@@ -13,7 +15,6 @@ from archlint.importers.drafting.verdicts import state_verdicts
 from archlint.importers.sources.kubernetes.amounts import count_or_share
 from archlint.importers.sources.kubernetes.grouped_notes import note_objects
 from archlint.importers.sources.kubernetes.workloads import Workload
-from archlint.common.phrases import listed_names
 from archlint.production.certainty import Selectors, is_certain
 from archlint.production.naming import name_object
 from archlint.production.objects import Object, Objects
@@ -22,7 +23,6 @@ from archlint.production.selectors import Labelled, Selector, selector_of
 from archlint.production.verdicts import NoEffect
 from archlint.production.verdicts.strays import Strays
 from archlint.production.workloads import KNATIVE, SCALED, SCALED_OBJECT, is_scaled_to_zero
-from archlint.common.records import dataclass, replace
 
 _METRIC_WORDS = (
     ("queue", "queue"), ("lag", "queue"), ("backlog", "queue"), ("messages", "queue"), ("latency", "latency"),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Component, Section
 from archlint.importers.drafting.technologies import (
     WORKERS,
@@ -21,7 +22,6 @@ from archlint.importers.sources.kubernetes.recognition import (
 )
 from archlint.production import workloads as deployed
 from archlint.production.objects import Objects
-from archlint.common.records import dataclass
 
 STORES = frozenset({"datastores", "caches", "brokers"})
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import re
 
-from archlint.knowledge.metrics.mapping import PER_SECOND, unit_of
 from archlint.common.records import dataclass
+from archlint.knowledge.metrics.mapping import PER_SECOND, unit_of
 
 _STRING = r"""(?:"[^"]*+"|'[^']*+'|`[^`]*+`)"""
 _SELECTOR = re.compile(rf"(?<![\w:.])([\w:.]*+)\s*+\{{((?>(?:{_STRING}|\{{\{{[^{{}}]*+\}}\}}|[^\"'`{{}}])*))\}}")

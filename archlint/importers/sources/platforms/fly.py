@@ -8,6 +8,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterator
 
+from archlint.common.records import replace
 from archlint.importers.drafting import quantities
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft
 from archlint.importers.drafting.importer import Importer
@@ -28,7 +29,8 @@ from archlint.importers.sources.platforms.applications import (
 )
 from archlint.production.parts import Part, SourceError, SourceFile
 from archlint.production.programs import Build
-from archlint.common.records import replace
+lazy from archlint.analysis.limits.configured_values import exceeds_a_cap
+lazy from archlint.knowledge.catalogue import Catalogue
 
 FORM = "fly.toml"
 _NAMES = ("fly.toml", "fly[._-]*.toml", "*[._-]fly.toml")
@@ -198,9 +200,6 @@ def _state_platform_if_capped(component: Component, timeout: Part) -> None:
 
     Otherwise leave the field for the application's own technology, which is more useful.
     """
-    from archlint.analysis.limits.configured_values import exceeds_a_cap
-    from archlint.knowledge.catalogue import Catalogue
-
     platform = Catalogue().technology("fly")
     if platform is not None and exceeds_a_cap(timeout.text(), "kill_timeout", platform):
         component.state("technology", platform.slug, timeout.origin)

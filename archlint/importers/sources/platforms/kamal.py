@@ -8,6 +8,8 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterator
 
+from archlint.common.name_words import words_of_name
+from archlint.common.records import replace
 from archlint.importers.drafting.configuration import settings_in_arguments, settings_in_variable, words_of
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft
 from archlint.importers.drafting.importer import Importer
@@ -29,11 +31,9 @@ from archlint.importers.sources.platforms.applications import (
     state_duration,
     state_memory,
 )
-from archlint.common.name_words import words_of_name
 from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN_TEXT, Part, SourceError, SourceFile
 from archlint.production.programs import Build, Program
-from archlint.common.records import replace
 
 FORM = "Kamal configuration"
 _RESTARTS = {"no": "none", "always": "always", "unless-stopped": "always", "on-failure": "on-failure"}

@@ -9,6 +9,7 @@ import posixpath
 import re
 from collections.abc import Iterator, Mapping
 
+from archlint.common.name_words import words_of_name
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.names import as_name
@@ -18,9 +19,10 @@ from archlint.importers.selection.compose import RELOADING
 from archlint.importers.selection.evidence import DeployedService, Procfile
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
-from archlint.common.name_words import words_of_name
 from archlint.production.parts import Origin, SourceFile
 from archlint.production.programs import Build, Environment, Program, Value, by_shell
+lazy from archlint.importers.sources.applications.deployed import deployed_services
+lazy from archlint.knowledge.libraries.building import languages
 
 FORM = "Procfile"
 _NAMES = ("Procfile.production", "Procfile.prod", "Procfile")
@@ -93,8 +95,6 @@ def _may_have_a_worker(services: set[str], draft: Draft) -> bool:
 
 def _runs_jobs(command: str) -> bool:
     """Return whether a command starts the worker of a known job library."""
-    from archlint.knowledge.libraries.building import languages
-
     # A library's start command may have `*` for any word, so that one always counts as present.
     words = {"*", *map(posixpath.basename, command.split())}
     workers = (library for language in languages().values() for library in language.libraries if library.runs_jobs)
@@ -103,8 +103,6 @@ def _runs_jobs(command: str) -> bool:
 
 def _services_of_application(file: SourceFile, repository: Repository, draft: Draft) -> set[str]:
     """Return the drafted services that may run a Procfile's application."""
-    from archlint.importers.sources.applications.deployed import deployed_services
-
     folder = posixpath.dirname(repository.path_of(file))
     has_dockerfile = bool(repository.named("*[Dd]ockerfile*", "Containerfile"))
     words = set(words_of_name(file.text))

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.observed import ObservedGraph, is_outside
 from archlint.importers.drafting.quantities import duration, rate
 from archlint.production.parts import Part
-from archlint.common.records import dataclass
 
 _MONTH = 30 * 86_400
 _UNKNOWN = ("", "unknown", None)

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Draft, Section
 from archlint.importers.drafting.observed import ObservedGraph, store_by_name
 from archlint.production.parts import Origin, Part, SourceFile
-from archlint.common.records import dataclass
 
 _SERIES = re.compile(
     r"^(?:traces_service_graph_request_total|istio_requests_total|istio_tcp_connections_opened_total)"

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+
+lazy from tree_sitter import Node
 
 from archlint.knowledge.retries import RetryLibrary
 from archlint.source_code.retries.application import ApplicationCode, CodeClass, class_of
@@ -12,9 +13,6 @@ from archlint.source_code.retries.following import call_of
 from archlint.source_code.syntax.lowering import field_of, text_of
 from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.tracing.terms import Term
-
-if TYPE_CHECKING:
-    from tree_sitter import Node
 
 
 def job_class(tracer: AttemptTracer, library: RetryLibrary) -> CodeClass | None:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import cache
 
-from archlint.knowledge.retries import RetryLibrary, retry_facts
 from archlint.common.records import replace
+from archlint.knowledge.retries import RetryLibrary, retry_facts
 from archlint.source_code.retries.application import ApplicationCode, CodeClass
 from archlint.source_code.retries.following import terms_of
 from archlint.source_code.retries.jobs.options import Job, JobOption, OptionReader, whole_option

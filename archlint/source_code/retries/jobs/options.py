@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 
-from archlint.knowledge.retries import RetryLibrary, retry_facts
 from archlint.common.records import dataclass, replace
+from archlint.knowledge.retries import RetryLibrary, retry_facts
 from archlint.source_code.retries.application import ApplicationCode, CodeClass
 from archlint.source_code.retries.following import call_of, terms_of, value_of
 from archlint.source_code.retries.jobs.classes import bare_macros, class_decorators

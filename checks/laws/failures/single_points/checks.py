@@ -26,6 +26,7 @@ from archlint.checks.laws.failures.single_points.messages import (
 )
 from archlint.checks.laws.failures.single_points.placement_fixes import remedy_for_domain, remedy_for_zone
 from archlint.checks.laws.failures.single_points.severities import grade_of, is_reported, severity_of
+from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -41,7 +42,8 @@ from archlint.plugin import (
     Unknown,
     check,
 )
-from archlint.common.records import replace
+lazy from archlint.analysis.capabilities.places import unknown_at
+lazy from archlint.checks.fixes.node_counts import nodes_for_guests
 
 
 @check(
@@ -174,8 +176,6 @@ def _with_nodes_for_guests(finding: Finding, host: Component, analyses: Analyses
     """Return a finding that advises 2 instances with more, if the host's guests wouldn't survive losing 1 of 2."""
     if not is_platform(host):
         return finding
-    from archlint.checks.fixes.node_counts import nodes_for_guests
-
     nodes = nodes_for_guests(host, analyses)
     return finding if nodes == 2 else replace(finding, remedy=advise_redundancy(host, nodes), clears=())
 
@@ -188,8 +188,6 @@ def _ask_for_protections(component: Component, scope: str, analyses: Analyses) -
     possible_outages, unset_fields = analyses.lapses.in_doubt(component)
     severities = (severity_of(point) for point in possible_outages if point.scope == scope)
     if any(severity is not None and severity > INFO for severity in severities):
-        from archlint.analysis.capabilities.places import unknown_at
-
         paths = [path for unset in unset_fields for path in unknown_at(unset.at, unset.field).fields]
         raise Unknown(*paths)
 

@@ -43,6 +43,7 @@ from archlint.checks.fixes.settings import set_settings
 from archlint.checks.fixes.shard_counts import possible_shard_count
 from archlint.checks.fixes.zone_lists import zones_to_state
 from archlint.checks.laws.failures.single_points.causes import Weakness, weakness_of
+from archlint.common.records import dataclass
 from archlint.fix import implied_edit
 from archlint.plugin import (
     NONE,
@@ -56,7 +57,7 @@ from archlint.plugin import (
     quoted_edit,
     stated,
 )
-from archlint.common.records import dataclass
+lazy from archlint.checks.fixes.spare_replicas import copies_with_a_spare, edit_copies
 
 
 @dataclass(frozen=True, slots=True)
@@ -222,8 +223,6 @@ def _advise_replication(store: Component) -> Remedy:
 
 def _advise_spare_copy(store: Component, awaited: AwaitedCopies) -> Remedy:
     """Return advice to run one more replica than each write waits for."""
-    from archlint.checks.fixes.spare_replicas import copies_with_a_spare, edit_copies
-
     text = f"Run one more replica of '{store.label}' than each write waits for, {awaited.count + 1} in total"
     fields = []
     if arbiters_of(store):

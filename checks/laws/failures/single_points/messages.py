@@ -62,8 +62,10 @@ from archlint.checks.laws.failures.single_points.severities import (
     guess_behind,
     surely_exceeds_budget,
 )
-from archlint.fix import in_lower_case, manual_step
 from archlint.common.phrases import listed, listed_names, upper_first
+from archlint.common.records import replace
+from archlint.common.time_units import YEAR
+from archlint.fix import in_lower_case, manual_step
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -86,8 +88,6 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.common.records import replace
-from archlint.common.time_units import YEAR
 
 _WITHOUT_OBJECTIVE = "an outage is acceptable. This finding is info only because no `slo` says otherwise"
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.common import phrases
 from archlint.analysis.availability.cuts import Hit, SinglePoint
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.memo import once
 from archlint.analysis.requests.slo_scope import SloScope
+from archlint.common import phrases
 from archlint.plugin import Component, Datastore, Evidence, Flow, Related, System, Trait, show
 from archlint.system.naming import name_flows
 

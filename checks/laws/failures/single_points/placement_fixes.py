@@ -42,8 +42,8 @@ from archlint.checks.fixes.redundant_setups import (
 from archlint.checks.fixes.zone_lists import names_in_brackets, zones_to_state
 from archlint.checks.laws.failures.single_points.causes import has_one_instance
 from archlint.checks.laws.failures.single_points.fixes import Advice, remedy_for_instance
-from archlint.fix import as_fix, joined, manual_step, only_precautions
 from archlint.common.phrases import listed_names
+from archlint.fix import as_fix, joined, manual_step, only_precautions
 from archlint.plugin import (
     ERROR,
     INFO,

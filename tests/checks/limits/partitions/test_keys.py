@@ -7,6 +7,7 @@ import re
 
 import pytest
 
+from archlint.common.records import replace
 from archlint.engine.fixes.trials import with_values
 from archlint.engine.linting import load_and_link
 from archlint.engine.loading import load_workspace
@@ -18,7 +19,6 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.measures import MEASURES
 from archlint.plugin import WARNING
 from archlint.queries.headroom import headroom
-from archlint.common.records import replace
 from archlint.testing import TODAY, lint, whole
 
 CODES = (

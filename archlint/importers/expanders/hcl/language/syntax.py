@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from functools import cached_property
 
-from archlint.production.parts import Origin
 from archlint.common.records import dataclass, field
+from archlint.production.parts import Origin
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from archlint.common.records import dataclass
 from archlint.importers.expanders.hcl.language.limits import MAX_NESTING
 from archlint.importers.expanders.hcl.language.syntax import (
     Broken,
@@ -15,7 +16,6 @@ from archlint.importers.expanders.hcl.language.syntax import (
     Literal,
     Template,
 )
-from archlint.common.records import dataclass
 
 _ESCAPE = re.compile(r"\$\$\{|%%\{|\\(?:u[0-9a-fA-F]{4}|U000[0-9a-fA-F]{5}|.)")
 _ESCAPED = {"\\n": "\n", "\\r": "\r", "\\t": "\t"}

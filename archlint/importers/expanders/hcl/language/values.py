@@ -8,10 +8,10 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from decimal import Decimal
 
+from archlint.common.records import dataclass
 from archlint.importers.expanders.hcl.language.limits import check_size
 from archlint.importers.reading.tokens import TOKEN, is_set_by_pipeline
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
-from archlint.common.records import dataclass
 
 _FLAGS = {
     spelled: word in ("y", "yes", "on")

@@ -7,11 +7,11 @@ import re
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 
+from archlint.common.records import dataclass, field
 from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.programs import Value
-from archlint.common.records import dataclass, field
 
 Route = tuple[Value, Mapping[str, Value]]
 

@@ -5,10 +5,10 @@ Any key counts, because a client resends the same request. The detector reports 
 
 from __future__ import annotations
 
+from archlint.common.name_words import words_of_name
 from archlint.files.log import debug
 from archlint.importers.sources.applications.retries.parsed_code import mentions_key
 from archlint.importers.sources.applications.retries.requests import definition_at, keys_of, requests_in, trace_of
-from archlint.common.name_words import words_of_name
 from archlint.source_code.readers.sent_key import is_empty
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.writes import is_open

@@ -5,9 +5,10 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Sequence
 from functools import cache
-from typing import TYPE_CHECKING
 
 from archlint.analysis.timing.library_defaults import JOB_QUEUES, JOB_QUEUES_SUFFIX
+from archlint.common.name_words import words_of_name
+from archlint.common.records import dataclass, replace
 from archlint.files.log import debug
 from archlint.files.paths import relative_path
 from archlint.importers.drafting.declared import settings_of
@@ -31,14 +32,14 @@ from archlint.importers.sources.applications.targets import (
     external_name,
 )
 from archlint.knowledge.words import word_list
-from archlint.common.name_words import words_of_name
 from archlint.production.parts import Origin
-from archlint.common.records import dataclass, replace
 from archlint.source_code.retries.signs import may_write
-
-if TYPE_CHECKING:
-    from archlint.source_code.retries.detector import RetriedWrite
-    from archlint.source_code.tracing.terms import CodeLine
+lazy from archlint.importers.sources.applications.call_sites import address_of_call
+lazy from archlint.importers.sources.applications.retries.cited_calls import cites_write
+lazy from archlint.importers.sources.applications.retries.client_keys import all_may_send_key
+lazy from archlint.knowledge.retries import retry_facts
+lazy from archlint.source_code.retries.detector import RetriedWrite, retried_writes
+lazy from archlint.source_code.tracing.terms import CodeLine
 
 _LOST_RESPONSE = ["timeout", "reset"]
 
@@ -91,8 +92,6 @@ class RetriedWriteDrafter:
             return True
         if route.library.writes[0].startswith("@"):  # an annotated interface has no code to trace
             return all(declares_keys(text, route.library.writes) for text in route.sources or ())
-        from archlint.importers.sources.applications.retries.client_keys import all_may_send_key
-
         return all_may_send_key(lines_of_writes(route), self._parsed(code))
 
     def link_citing(self, route: LibraryUse) -> DeclaredLink | None:
@@ -116,8 +115,6 @@ class RetriedWriteDrafter:
         return [link for link in self._draft.declared_links if link.cited and self._targets.is_service_call(link)]
 
     def _cites(self, link: DeclaredLink, write: CodeLine, target: str, code: Code) -> bool:
-        from archlint.importers.sources.applications.retries.cited_calls import cites_write
-
         is_named_alike = set(words_of_name(link.target)).issubset(words_of_name(target))
         has_same_target = is_named_alike or target == link.target_technology
         citations = (cited for cited in map(self._in_repository, link.cited) if cited.file in code.paths)
@@ -163,8 +160,6 @@ class RetriedWriteDrafter:
 
     def _state_write(self, write: RetriedWrite, workload: _Workload, code: Code) -> None:
         """Draft a write as a call, or add what the code shows to the declared call that cites it."""
-        from archlint.importers.sources.applications.call_sites import address_of_call
-
         component = workload.component
         origin = origin_of_line(code, write.place)
         retried_at = origin_of_line(code, write.retried_at)
@@ -196,8 +191,6 @@ class RetriedWriteDrafter:
 
     def _add_job_topic_if_missing(self, worker: Component, queue: str, origin: Origin) -> None:
         """Draft the topic of a worker whose job library wasn't recognised, because PRM072 needs one."""
-        from archlint.knowledge.retries import retry_facts
-
         if any(topic.worker == worker.name for topic in self._draft.placeholder_topics):
             return
         library = retry_facts().jobs[queue].name
@@ -227,8 +220,6 @@ def _files_with_key(code: Code) -> list[str]:
 def _find_writes(code: Code, workloads: Sequence[_Workload]) -> Sequence[RetriedWrite]:
     if not any(may_write(text.text) for text in code.programs):
         return ()
-    from archlint.source_code.retries.detector import retried_writes
-
     found = retried_writes(parsed_code(code, [workload.command for workload in workloads]))
     for path, line in found.unfollowed:
         debug("not followed for retried writes: %s:%d", path, line + 1)

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.code import Code
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import Origin
 from archlint.source_code.retries.signs import has_sign
-
-if TYPE_CHECKING:
-    from archlint.source_code.retries.application import ApplicationCode
-    from archlint.source_code.tracing.terms import CodeLine
+lazy from archlint.source_code.retries.application import ApplicationCode
+lazy from archlint.source_code.tracing.terms import CodeLine
 
 _HEADER_MAP = re.compile(r"@HeaderMap|@RequestHeader \w*(?:Map|Headers)\b")
 """A parameter through which the caller may pass any header."""
@@ -22,8 +19,6 @@ _HEADER_MAP = re.compile(r"@HeaderMap|@RequestHeader \w*(?:Map|Headers)\b")
 
 def parsed_code(code: Code, commands: Sequence[str] = ()) -> ApplicationCode:
     """Return the code for the parser. It reads through the importer's folder, so the draft cache notices edits."""
-    from archlint.source_code.retries.application import ApplicationCode
-
     return ApplicationCode(code.parser_language, code.paths, lambda path: code.files.text(path).text, commands)
 
 

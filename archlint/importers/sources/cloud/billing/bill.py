@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import INSTANCES, Statement
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.sources.cloud.facts import state_setting
 from archlint.production.values import Value
-from archlint.common.records import dataclass
 
 Item = tuple[str, float | None]
 """A name in the price list and its quantity. The quantity is None if it is set to an unknown value."""

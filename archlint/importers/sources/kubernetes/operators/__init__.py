@@ -18,6 +18,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from archlint.common.records import replace
 from archlint.importers.drafting.verdicts import state_verdicts
 from archlint.importers.sources.kubernetes.directory import Directory, Target
 from archlint.importers.sources.kubernetes.grouped_notes import note_objects
@@ -26,7 +27,6 @@ from archlint.importers.sources.kubernetes.operators.budgets import state_blocki
 from archlint.importers.sources.kubernetes.operators.resource import DraftContext, Resource
 from archlint.production.objects import Objects
 from archlint.production.verdicts.base_backups import missing_base_backup
-from archlint.common.records import replace
 
 KNOWN = strimzi.KNOWN | postgres.KNOWN
 """Kinds that only add to other resources, or say nothing about components."""

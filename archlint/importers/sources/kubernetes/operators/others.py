@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from types import MappingProxyType
 
 from archlint.analysis.settings.configuration import size
+from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Component, Section
 from archlint.importers.drafting.startup import last_heap
 from archlint.importers.sources.kubernetes.amounts import amount
@@ -23,7 +24,6 @@ from archlint.importers.sources.kubernetes.operators.resource import (
 from archlint.production.certainty import is_certain
 from archlint.production.objects import Objects
 from archlint.production.parts import Part
-from archlint.common.records import dataclass
 
 EACH = "*"
 """A step of a path that goes to every item of a list."""

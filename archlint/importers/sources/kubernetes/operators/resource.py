@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping
 from types import MappingProxyType
 
+from archlint.common.records import dataclass, field
 from archlint.importers.drafting.draft import Component, Draft, Section
 from archlint.importers.drafting.quantities import size
 from archlint.importers.sources.kubernetes.amounts import amount, number
@@ -12,7 +14,6 @@ from archlint.importers.sources.kubernetes.directory import Directory
 from archlint.production.certainty import is_certain
 from archlint.production.objects import Object, Objects
 from archlint.production.parts import Origin, Part
-from archlint.common.records import dataclass, field
 
 _BACKUP_TOOLS = (".velero.io", ".k8up.io", ".kio.kasten.io", ".stash.appscode.com", "RecurringJob.longhorn.io")
 
@@ -127,7 +128,5 @@ def count(part: Part, default: int | None = None) -> int | None:
 
 def technology(slug: str, version: str | None) -> str:
     """Return `slug@version` with only the numbers of the version (`16.2-debian` gives 16.2), or `slug` alone."""
-    import re
-
     match = re.match(r"v?(\d+(?:\.\d+){0,2})", version or "")
     return f"{slug}@{match[1]}" if match else slug
