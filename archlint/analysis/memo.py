@@ -20,7 +20,7 @@ K = TypeVar("K")
 T = TypeVar("T")
 
 _CACHE: ContextVar[defaultdict[object, dict[object, Any]] | None] = ContextVar("known", default=None)
-_NOT_CACHED = object()
+_NOT_CACHED = sentinel("_NOT_CACHED")
 
 
 @contextmanager

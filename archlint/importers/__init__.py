@@ -26,9 +26,8 @@ Rules:
 from __future__ import annotations
 
 from collections.abc import Mapping
-from types import MappingProxyType
 
-SOURCES: Mapping[str, tuple[str, str]] = MappingProxyType(
+SOURCES: Mapping[str, tuple[str, str]] = frozendict(
     {
         "compose": ("archlint.importers.sources.compose", "Compose files"),
         "score": ("archlint.importers.sources.score", "Score workloads"),

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from types import MappingProxyType
 from typing import Any, Literal
 
 from archlint.common.records import NamedTuple
@@ -110,7 +109,7 @@ BehaviourName = Literal[
     "leases-from-delivery",
 ]
 
-BEHAVIOURS: Mapping[BehaviourName, str] = MappingProxyType(
+BEHAVIOURS: Mapping[BehaviourName, str] = frozendict(
     {
         "spreads-over-zones": "runs across multiple zones in a region, managed by the provider",
         "elects-by-majority": "stays available while a majority of its voters is up",

@@ -6,7 +6,6 @@ import math
 import re
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
-from types import MappingProxyType
 from typing import Any, get_args
 
 from archlint.knowledge.behaviours import BEHAVIOURS
@@ -61,7 +60,7 @@ from archlint.knowledge.technology import (
 LIMIT_ID = re.compile(r"[a-z0-9]+(_[a-z0-9]+)*")
 BY_ACCOUNT = "by-account"
 NEEDS_URL = ("hard", "quota", "sla")
-DIMENSION_OF_KIND: Mapping[str, Dimension] = MappingProxyType({"sla": "fraction", "price": "money"})
+DIMENSION_OF_KIND: Mapping[str, Dimension] = frozendict({"sla": "fraction", "price": "money"})
 
 
 def build_technology(record: Record, slug: str) -> tuple[Technology, bool]:

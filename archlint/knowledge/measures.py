@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from types import MappingProxyType
 from typing import Literal
 
 from archlint.common.records import NamedTuple
@@ -87,7 +86,7 @@ _FACTORS: Mapping[Dimension, Mapping[str, float]] = {
     ),
 }  # fmt: skip
 
-UNITS: Mapping[str, Unit] = MappingProxyType(
+UNITS: Mapping[str, Unit] = frozendict(
     {
         name: Unit(name, dimension, float(factor))
         for dimension, factors in _FACTORS.items()
@@ -371,7 +370,7 @@ _ROWS: tuple[tuple[str, Subject, Dimension, str], ...] = (
      "sum of the step timeouts in each transaction that the component orchestrates or takes part in"),
 )  # fmt: skip
 
-MEASURES: Mapping[str, Measure] = MappingProxyType({row[0]: Measure(*row) for row in _ROWS})
+MEASURES: Mapping[str, Measure] = frozendict({row[0]: Measure(*row) for row in _ROWS})
 
 _OF_READS = (
     "hottest_key_read_rate", "hottest_key_read_units", "key_read_rate", "read_rate", "read_rate_per_node",
@@ -383,7 +382,7 @@ _OF_WRITES = (
     "write_rate_per_shard", "write_throughput", "write_throughput_per_shard", "write_units", "writes_per_day",
 )  # fmt: skip
 
-ACCESS_OF_MEASURE: Mapping[str, str] = MappingProxyType(
+ACCESS_OF_MEASURE: Mapping[str, str] = frozendict(
     dict.fromkeys(_OF_READS, "reads") | dict.fromkeys(_OF_WRITES, "writes")
 )
 """The measures that only "reads" or only "writes" can raise. A topic has none, because a message needs both."""

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
-from types import MappingProxyType
 
 from archlint.common.records import NamedTuple
 
@@ -23,9 +22,9 @@ class Plans(NamedTuple):
     key: str = "tier"
     also: tuple[str, ...] = ()
     names: tuple[str, ...] = ()
-    aliases: Mapping[str, str] = MappingProxyType({})
+    aliases: Mapping[str, str] = frozendict()
     with_standby: str | None = None
-    same_size_with_standby: Mapping[str, str] = MappingProxyType({})
+    same_size_with_standby: Mapping[str, str] = frozendict()
 
     @property
     def field(self) -> str:

@@ -7,7 +7,6 @@ because a start pays for the making of each class, and a dataclass takes several
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from types import MappingProxyType
 from typing import Literal, get_args
 
 from archlint.common.records import NamedTuple
@@ -46,14 +45,14 @@ CARRIERS: tuple[str, ...] = get_args(Carrier)
 ZEROS: tuple[str, ...] = get_args(Zero)
 STEPS: tuple[str, ...] = get_args(StepName)
 
-MACHINES: Mapping[Machines, str] = MappingProxyType(
+MACHINES: Mapping[Machines, str] = frozendict(
     {
         "own": "self-managed",
         "rented": "managed (you rent instances that the provider operates)",
         "none": "fully managed (no visible machines)",
     }
 )
-DEAD_LETTER_PLACES: Mapping[DeadLetterPlace, str] = MappingProxyType(
+DEAD_LETTER_PLACES: Mapping[DeadLetterPlace, str] = frozendict(
     {
         "topic": "another topic or queue on the same broker",
         "sqs": "an Amazon SQS queue",
@@ -62,7 +61,7 @@ DEAD_LETTER_PLACES: Mapping[DeadLetterPlace, str] = MappingProxyType(
         "elsewhere": "no queue (you must store them elsewhere)",
     }
 )
-NEEDS: Mapping[Need, str] = MappingProxyType(
+NEEDS: Mapping[Need, str] = frozendict(
     {
         "nodes": "a visible node count",
         "stop": "a node that you can stop, restart or promote",
@@ -223,7 +222,7 @@ class Backoff(NamedTuple):
     jitter_step: float = 0.0
     jitter_factor: float = 1.0
     period: float | None = None
-    keys: Mapping[str, str] = MappingProxyType({})
+    keys: Mapping[str, str] = frozendict()
     key_unit: str = "s"  # of a bare number in a setting
     when: str | None = None  # the setting that switches it on, unless it is the default
 
@@ -268,7 +267,7 @@ class ChartLayout(NamedTuple):
     counts: tuple[str, ...]  # keys whose values are added to them
     section: str  # the key above `resources`, `persistence` and the probes
     services: tuple[str, ...]  # `{name}` is the name of the workload
-    needs: Mapping[str, str] = MappingProxyType({})  # to survive the loss of a pod; a number is a minimum
+    needs: Mapping[str, str] = frozendict()  # to survive the loss of a pod; a number is a minimum
     new_volumes: bool = False  # whether a change to this layout leaves the old volumes behind
 
     @property
@@ -436,7 +435,7 @@ class Technology(NamedTuple):
     kinds: tuple[TechnologyKind, ...]
     limits: tuple[Limit, ...]
     aliases: tuple[str, ...] = ()
-    modes: Mapping[str, VersionRange] = MappingProxyType({})
+    modes: Mapping[str, VersionRange] = frozendict()
     defaults: tuple[Default, ...] = ()
     settings: tuple[Key, ...] = ()
     variables: tuple[str, ...] = ()  # what leads the environment variables that set a key
@@ -454,7 +453,7 @@ class Technology(NamedTuple):
     duplicates: str | None = None  # one of DUPLICATES: how bad a second write to it is, unless a manifest says so
     plans: Plans = Plans()
     machines: Machines | None = None  # only the file of an organisation may leave it out
-    machines_by_mode: Mapping[str, Machines] = MappingProxyType({})
+    machines_by_mode: Mapping[str, Machines] = frozendict()
     node_can_be_stopped: bool = True
     dead_letters: DeadLetters | None = None
     no_setting_for: tuple[str, ...] = ()  # fields of the component or of its calls

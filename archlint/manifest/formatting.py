@@ -5,13 +5,12 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
-from types import MappingProxyType
 
 from archlint.common.time_units import DAY, HOUR, MINUTE, YEAR
 from archlint.manifest.grammar import BYTES, DURATIONS, SCALES, Dimension, decimal
 
 _SCALED_RATES = tuple((f"{scale}/s", factor) for scale, factor in SCALES.items())
-_DISPLAY_UNITS: Mapping[Dimension, tuple[tuple[str, float], ...]] = MappingProxyType(
+_DISPLAY_UNITS: Mapping[Dimension, tuple[tuple[str, float], ...]] = frozendict(
     {
         "duration": tuple((unit, seconds) for unit, seconds in DURATIONS.items() if unit != "w"),
         "rate": (("/year", 1 / YEAR), ("/d", 1 / DAY), ("/h", 1 / HOUR), ("/m", 1 / MINUTE), *_SCALED_RATES),

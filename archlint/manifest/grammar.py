@@ -6,7 +6,6 @@ import math
 import re
 from collections.abc import Mapping
 from functools import lru_cache
-from types import MappingProxyType
 from typing import Literal
 
 from archlint.common.records import NamedTuple, dataclass
@@ -28,7 +27,7 @@ Dimension = Literal[
 ]
 
 
-SCALES: Mapping[str, float] = MappingProxyType({"": 1.0, "k": 1e3, "M": 1e6, "G": 1e9, "T": 1e12})
+SCALES: Mapping[str, float] = frozendict({"": 1.0, "k": 1e3, "M": 1e6, "G": 1e9, "T": 1e12})
 DURATIONS = {"us": 1e-6, "ms": 1e-3, "s": 1.0, "m": MINUTE, "h": HOUR, "d": DAY, "w": WEEK}
 PERIODS = {
     "/s": 1.0,
@@ -99,7 +98,7 @@ def _units_per_period(periods: Mapping[str, float], unit: str = "", factor: floa
 
 
 _SIZES = BYTES | {other: BYTES[unit] for other, unit in READ_AS.items()}
-GRAMMARS: Mapping[Dimension, Grammar] = MappingProxyType(
+GRAMMARS: Mapping[Dimension, Grammar] = frozendict(
     {
         "duration": _grammar("a duration", "200ms", DURATIONS),
         "rate": _grammar("a rate", "1200/s", _units_per_period(PERIODS), scaled=True),
@@ -130,7 +129,7 @@ GRAMMARS: Mapping[Dimension, Grammar] = MappingProxyType(
 NOT_THINGS = frozenset(
     [*DURATIONS, *BYTES, "USD", "sec", "min", "thousand", "million", "billion", "trillion", "mn", "bn"]
 )
-MISSPELT: Mapping[str, str] = MappingProxyType(
+MISSPELT: Mapping[str, str] = frozendict(
     {
         "us": "µs usec",
         "ms": "msec millis milliseconds",
@@ -153,7 +152,7 @@ MISSPELT: Mapping[str, str] = MappingProxyType(
         "USD/month": "USD",
     }
 )
-ALIASES = MappingProxyType({word: unit for unit, words in MISSPELT.items() for word in words.split()})
+ALIASES = frozendict({word: unit for unit, words in MISSPELT.items() for word in words.split()})
 
 
 def decimal(number: float, digits: int = 12) -> str:

@@ -28,7 +28,7 @@ lazy from archlint.manifest.corrections.messages import unknown_step
 lazy from archlint.manifest.fast_path.plans import has_fields, plan_at
 lazy from archlint.manifest.scaling import scale_loads
 
-REMOVE = object()
+REMOVE = sentinel("REMOVE")
 """The value of an assignment that removes: `PATH=`."""
 
 _SYSTEM = re.compile(f"({ELEMENT_NAME.pattern}):")

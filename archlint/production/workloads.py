@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from types import MappingProxyType
 
 from archlint.common.records import dataclass, replace
 from archlint.production.certainty import is_certain, is_whole
@@ -17,7 +16,7 @@ ROLLOUT = "Rollout.argoproj.io"
 KNATIVE = "Service.serving.knative.dev"
 SCALED_OBJECT = "ScaledObject.keda.sh"
 
-SERVING: Mapping[str, tuple[str, ...]] = MappingProxyType(
+SERVING: Mapping[str, tuple[str, ...]] = frozendict(
     {
         **dict.fromkeys(
             ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController", "DeploymentConfig"),
@@ -30,7 +29,7 @@ SERVING: Mapping[str, tuple[str, ...]] = MappingProxyType(
 )
 """The kinds whose pods run all the time, each with the path to its pod template."""
 
-WORKING: Mapping[str, tuple[str, ...]] = MappingProxyType(
+WORKING: Mapping[str, tuple[str, ...]] = frozendict(
     {"CronJob": ("spec", "jobTemplate", "spec", "template"), "Job": ("spec", "template")}
 )
 """The kinds whose pods end, each with the path to its pod template."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from types import MappingProxyType
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.journeys import Journey
@@ -21,7 +20,7 @@ from archlint.plugin import ERROR, Finding, Flow, Related, System, Unknown, chec
 from archlint.system.naming import name_flows
 lazy from archlint.checks.capabilities.fresh_reads import max_staleness_breaches
 
-HARM: Mapping[str, int] = MappingProxyType(
+HARM: Mapping[str, int] = frozendict(
     {
         **dict.fromkeys(("ExactlyOnceEffect", "AtLeastOnceDelivery", "AtMostOnceDelivery", "DurableWrite"), 5),
         **dict.fromkeys(("LinearizableWrite", "SerializableTransaction"), 5),
@@ -34,7 +33,7 @@ HARM: Mapping[str, int] = MappingProxyType(
 
 The loss of any other capability stops a flow.
 """
-WHEN: Mapping[str, int] = MappingProxyType(dict.fromkeys(("DurableWrite", "LinearizableWrite"), 2))
+WHEN: Mapping[str, int] = frozendict(dict.fromkeys(("DurableWrite", "LinearizableWrite"), 2))
 """Capabilities that are lost only when a node fails or lags. For the others a timeout or a restart is enough."""
 
 

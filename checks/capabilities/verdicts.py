@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from importlib import import_module
-from types import MappingProxyType
 from typing import Literal, TypeAlias
 
 from archlint.analysis.analyses import Analyses
@@ -19,7 +18,7 @@ lazy from archlint.checks.capabilities.stated_levels import SHOWN_BY
 
 State: TypeAlias = Literal["broken", "not known", "holds"]
 
-RULES: Mapping[str, str] = MappingProxyType(
+RULES: Mapping[str, str] = frozendict(
     {
         "LinearizableWrite": "safe_writes.linearizable_write",
         "SerializableTransaction": "safe_writes.serializable_transaction",

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from types import MappingProxyType
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
@@ -217,7 +216,7 @@ def _field_denying_leader_follower(component: Component) -> str:
     return "replication.mode" if stated(component.spec, "replication.mode") in ("multi-leader", "none") else ""
 
 
-_DENYING_FIELD: Mapping[str, Callable[[Component], str]] = MappingProxyType(
+_DENYING_FIELD: Mapping[str, Callable[[Component], str]] = frozendict(
     {
         "outbox": _field_denying_outbox,
         "transactional-outbox": _field_denying_outbox,

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
-from types import MappingProxyType
 
 from archlint.analysis.load.consumers import consumers
 from archlint.analysis.settings.configuration import Setting, flag
@@ -51,7 +50,7 @@ class Missing(NamedTuple):
     field: str
     remedy: Remedy = ""
     component: Component | None = None
-    changes: Mapping[str, str] = MappingProxyType({})
+    changes: Mapping[str, str] = frozendict()
     others: tuple[Missing, ...] = ()
 
     @property

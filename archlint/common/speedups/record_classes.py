@@ -20,7 +20,7 @@ from archlint.common.speedups.named_tuples import annotations_of
 
 T = TypeVar("T")
 
-_MISSING: Any = object()
+_MISSING: Any = sentinel("_MISSING")
 
 
 class _Field:

@@ -30,9 +30,9 @@ class RepositoryManifests:
     @cached_property
     def _base_manifests(self) -> list[DescribedSystem]:
         """Return all manifests of the base revision."""
-        return list(map(DescribedSystem, self._base_manifests(below_places=False)))
+        return list(map(DescribedSystem, self._read_base(below_places=False)))
 
-    def _base_manifests(self, *, below_places: bool) -> Sequence[Source]:
+    def _read_base(self, *, below_places: bool) -> Sequence[Source]:
         """Return the base revision's manifests: all, or with `below_places` only those in the run's paths."""
         if self._revision is None or not self._revision.commit:
             return ()
@@ -42,7 +42,7 @@ class RepositoryManifests:
     @cached_property
     def own_in_base(self) -> list[DescribedSystem]:
         """Return the base versions of the team's manifests that the change edits, moves or deletes."""
-        files = {source.name for source in self._base_manifests(below_places=True)}
+        files = {source.name for source in self._read_base(below_places=True)}
         return [
             old for old in self._base_manifests if old.file in files and os.path.realpath(old.file) in self._changed
         ]

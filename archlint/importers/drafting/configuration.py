@@ -6,13 +6,12 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import takewhile
-from types import MappingProxyType
 lazy import shlex
 
 from archlint.knowledge.catalogue import Catalogue
 from archlint.production.parts import UNKNOWN_TEXT
 
-_PREFIXES: Mapping[str, tuple[str, ...]] = MappingProxyType(
+_PREFIXES: Mapping[str, tuple[str, ...]] = frozendict(
     {
         "kafka": ("KAFKA_CFG_", "KAFKA_"),
         "zookeeper": ("ZOOKEEPER_", "ZOO_CFG_", "ZOO_"),
@@ -42,7 +41,7 @@ _SEMI_SYNC = tuple(
         "source_enabled", "source_timeout", "source_wait_no_replica",
     )
 )  # fmt: skip
-_EXTRA_KEYS: Mapping[str, tuple[str, ...]] = MappingProxyType(
+_EXTRA_KEYS: Mapping[str, tuple[str, ...]] = frozendict(
     {
         "kafka": (
             "offsets.topic.replication.factor", "transaction.state.log.replication.factor",
@@ -85,7 +84,7 @@ _KEY_SEPARATORS = re.compile(r"[._-]+")
 @cache
 def known_keys(slug: str) -> Mapping[str, str]:
     """Return the configuration keys of a technology, by their normalised spelling."""
-    return MappingProxyType({_normalise_key(key): key for key in _configuration_keys(slug)})
+    return frozendict({_normalise_key(key): key for key in _configuration_keys(slug)})
 
 
 def _configuration_keys(slug: str) -> tuple[str, ...]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import cache
-from types import MappingProxyType
 from typing import Any
 
 from archlint.common.records import dataclass, field
@@ -41,4 +40,4 @@ class FinishedDraft:
 def fields_of(section: str) -> Mapping[str, int]:
     """Return the fields that an entry of a section may have, each with its position in the manifest's order."""
     fields = MODELS[SECTIONS[section].model][0]
-    return MappingProxyType({name: position for position, (name, *_) in enumerate(fields)})
+    return frozendict({name: position for position, (name, *_) in enumerate(fields)})

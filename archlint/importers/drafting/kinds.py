@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import cache
-from types import MappingProxyType
 
 from archlint.common.name_words import words_of_name
 from archlint.common.records import dataclass
@@ -12,13 +11,13 @@ from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.technologies import of_slug, of_words
 from archlint.knowledge.catalogue import Catalogue
 
-_SECTIONS: Mapping[str, Section] = MappingProxyType(
+_SECTIONS: Mapping[str, Section] = frozendict(
     {
         "datastore": "datastores", "cache": "caches", "broker": "brokers", "network": "networks",
         "service": "services",
     }
 )  # fmt: skip
-_SECTION_WORDS: Mapping[Section, frozenset[str]] = MappingProxyType(
+_SECTION_WORDS: Mapping[Section, frozenset[str]] = frozendict(
     {
         "caches": frozenset({"cache", "caching"}),
         "brokers": frozenset({"queue", "topic", "broker", "stream", "eventbus", "bus", "amqp", "mqtt", "messaging"}),

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from types import MappingProxyType
 
 from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Section
@@ -29,7 +28,7 @@ def _kinds_in_section(section: Section, words: dict[str, str], are_alike: bool =
     return {type: ResourceKind(section, RESOURCES.get(type), word, are_alike) for type, word in words.items()}
 
 
-KINDS: Mapping[str, ResourceKind] = MappingProxyType(
+KINDS: Mapping[str, ResourceKind] = frozendict(
     {
         **_kinds_in_section(
             "services",
@@ -206,14 +205,14 @@ KINDS: Mapping[str, ResourceKind] = MappingProxyType(
 )
 """The kind of each resource type that is a component."""
 
-NETWORK_KINDS: Mapping[str, str] = MappingProxyType(
+NETWORK_KINDS: Mapping[str, str] = frozendict(
     {
         "api": "gateway", "balancer": "balancer", "cdn": "cdn", "accelerator": "balancer", "nat": "nat",
         "proxy": "pooler", "gateway": "gateway", "resolver": "resolver", "firewall": "firewall", "circuit": "backbone",
     }
 )  # fmt: skip
 
-FROM_CLOUDFORMATION: Mapping[str, str] = MappingProxyType(
+FROM_CLOUDFORMATION: Mapping[str, str] = frozendict(
     {
         "AWS::Lambda::Function": "aws_lambda_function",
         "AWS::Lambda::Alias": "aws_lambda_alias",
@@ -301,7 +300,7 @@ FROM_CLOUDFORMATION: Mapping[str, str] = MappingProxyType(
     }
 )
 
-_ALIASES = MappingProxyType(
+_ALIASES = frozendict(
     {
         "aws_alb": "aws_lb",
         "aws_alb_listener": "aws_lb_listener",

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
-from types import MappingProxyType
 
 from archlint.common.name_words import words_of_name
 from archlint.common.records import dataclass
@@ -16,7 +15,7 @@ from archlint.knowledge.words import word_list, words_by_kind
 
 __all__ = ["PORTS", "RESOURCES", "SCHEMES", "KnownTechnology", "of_image", "of_slug", "of_words", "slug_of"]
 
-_SECTIONS: Mapping[str, Section] = MappingProxyType(
+_SECTIONS: Mapping[str, Section] = frozendict(
     {
         "datastore": "datastores", "cache": "caches", "broker": "brokers", "network": "networks",
         "external": "externals",

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 from functools import cached_property
-from types import MappingProxyType
 
 from archlint.importers.drafting.draft import Draft, Section
 from archlint.importers.drafting.elements import Elements, is_program
@@ -15,7 +14,7 @@ from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.technologies import of_words
 from archlint.production.parts import Part, SourceFile
 
-_SECTION_BY_NODE_TYPE: Mapping[str, Section] = MappingProxyType(
+_SECTION_BY_NODE_TYPE: Mapping[str, Section] = frozendict(
     {
         "actor": "clients",
         "webclient": "clients",
@@ -28,7 +27,7 @@ _GROUPS = frozenset({"system", "network", "standard", "vpc", "subnet", "region",
 """Types of nodes that only hold others, unless they take part in a connection themselves."""
 _NO_COMPONENT = frozenset({"data-asset"})
 
-_AWS_NODE_TYPES: Mapping[str, tuple[Section, str | None]] = MappingProxyType(
+_AWS_NODE_TYPES: Mapping[str, tuple[Section, str | None]] = frozendict(
     {
         "api-gateway": ("networks", "api-gateway"),
         "elb": ("networks", "alb"),

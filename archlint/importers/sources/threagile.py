@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from types import MappingProxyType
 
 from archlint.importers.drafting.draft import INSTANCES, Draft, Section
 from archlint.importers.drafting.elements import Elements
@@ -13,7 +12,7 @@ from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.technologies import of_words
 from archlint.production.parts import Part, SourceFile
 
-_TIERS = MappingProxyType(
+_TIERS = frozendict(
     {
         "mission-critical": "critical",
         "critical": "critical",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from importlib import import_module
-from types import GenericAlias, MappingProxyType
+from types import GenericAlias
 from typing import Any, Literal
 
 from archlint.common.records import NamedTuple
@@ -26,7 +26,7 @@ class Section(NamedTuple):
     required: bool = False
 
 
-SECTIONS: Mapping[str, Section] = MappingProxyType(
+SECTIONS: Mapping[str, Section] = frozendict(
     {
         "archlint": Section("system", "LanguageVersion", "one", "Manifest format version.", True),
         "from": Section(

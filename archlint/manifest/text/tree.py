@@ -10,7 +10,7 @@ from archlint.manifest.text.problems import Path
 NAMING = ("to", "from", "on", "name", "do", "action", "check")
 """The fields that name an item of a list. The first one that is set wins."""
 
-ABSENT: Any = object()
+ABSENT: Any = sentinel("ABSENT")
 """Marks a value that is not in a tree. None cannot, because it may be a value."""
 
 

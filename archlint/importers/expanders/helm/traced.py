@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from types import MappingProxyType
 from typing import Any
 
 from archlint.importers.expanders.helm.values import SetInteger, as_helm_reads
@@ -67,7 +66,7 @@ class Table(dict[str, Any]):
     """Whether it was merged with something unknown, which may have more keys."""
     lacks_defaults = False
     """Whether it is for a dependency that is missing, whose defaults may have more keys."""
-    methods: Mapping[str, Callable[..., object]] = MappingProxyType({})
+    methods: Mapping[str, Callable[..., object]] = frozendict()
     """All that a template can call on an object, such as `Get` of `.Files`."""
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from decimal import Decimal
-from types import MappingProxyType
 from typing import Any
 
 from archlint.importers.drafting.quantities import duration, size
@@ -14,7 +13,7 @@ Fact = tuple[str, Any, Origin]
 """A field of the manifest, its value, and the origin of that value."""
 
 _QOS = ("at-most-once", "at-least-once", "exactly-once")
-_CLEANUP: Mapping[frozenset[str], str] = MappingProxyType(
+_CLEANUP: Mapping[frozenset[str], str] = frozendict(
     {
         frozenset({"delete"}): "delete",
         frozenset({"compact"}): "compact",
@@ -97,7 +96,7 @@ def _amqp_topic_facts(binding: Part) -> Iterator[Fact]:
     yield "settings.durable", durable.flag(), durable.origin
 
 
-_TOPIC_READERS: Mapping[str, Callable[[Part], Iterator[Fact]]] = MappingProxyType(
+_TOPIC_READERS: Mapping[str, Callable[[Part], Iterator[Fact]]] = frozendict(
     {
         "kafka": _kafka_topic_facts,
         "sqs": _sqs_topic_facts,

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from types import MappingProxyType
 
 from archlint.common.name_words import words_of_name
 from archlint.common.records import dataclass
@@ -12,7 +11,7 @@ from archlint.importers.drafting.references import References
 from archlint.importers.drafting.technologies import of_words
 from archlint.production.parts import Part
 
-FAMILIES: Mapping[str, str] = MappingProxyType(
+FAMILIES: Mapping[str, str] = frozendict(
     {
         "kafka": "kafka", "kafka-secure": "kafka",
         "amqp": "amqp", "amqps": "amqp", "rabbitmq": "amqp", "amqp1": "amqp1", "amqps1": "amqp1",
@@ -25,14 +24,14 @@ FAMILIES: Mapping[str, str] = MappingProxyType(
     }
 )  # fmt: skip
 """The family of each broker protocol. A family has the name of its bindings."""
-_TECHNOLOGIES: Mapping[str, str] = MappingProxyType(
+_TECHNOLOGIES: Mapping[str, str] = frozendict(
     {
         "kafka": "kafka", "amqp": "rabbitmq", "nats": "nats", "pulsar": "pulsar", "redis": "redis", "sns": "sns",
         "sqs": "sqs", "googlepubsub": "pubsub", "kinesis": "kinesis", "eventbridge": "eventbridge",
         "servicebus": "service-bus",
     }
 )  # fmt: skip
-_COMPATIBLE_TECHNOLOGIES: Mapping[str, tuple[str, ...]] = MappingProxyType(
+_COMPATIBLE_TECHNOLOGIES: Mapping[str, tuple[str, ...]] = frozendict(
     {
         "kafka": ("redpanda", "msk", "event-hubs"),
         "mqtt": ("mosquitto", "rabbitmq", "nats", "activemq"),

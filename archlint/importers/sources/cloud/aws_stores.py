@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from types import MappingProxyType
 
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft
 from archlint.importers.drafting.quantities import duration
@@ -28,7 +27,7 @@ from archlint.production.parts import Origin
 from archlint.production.values import Value
 
 _ENGINES = ("postgresql", "mysql", "mariadb", "sqlserver", "oracle")
-_CLUSTER_BY_INSTANCE_TYPE = MappingProxyType(
+_CLUSTER_BY_INSTANCE_TYPE = frozendict(
     {
         "aws_rds_cluster_instance": "aws_rds_cluster",
         "aws_docdb_cluster_instance": "aws_docdb_cluster",

@@ -14,7 +14,7 @@ from archlint.production.parts import UNKNOWN_TEXT, Fields, Items, Origin, Part,
 from archlint.production.values import Link
 
 UNKNOWN = Link("${?}")
-NOTHING = object()
+NOTHING = sentinel("NOTHING")
 """The value of `AWS::NoValue`: the property is absent."""
 
 LOOP = "Fn::ForEach::"

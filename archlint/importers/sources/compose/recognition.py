@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from itertools import pairwise
-from types import MappingProxyType
 
 from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Section
@@ -26,7 +25,7 @@ from archlint.production.parts import Origin
 
 HOLDS_DATA = ("datastores", "caches", "brokers")
 
-_SERVERS: Mapping[str, str] = MappingProxyType(
+_SERVERS: Mapping[str, str] = frozendict(
     {
         "postgres": "postgresql", "mysqld": "mysql", "mariadbd": "mariadb", "mongod": "mongodb",
         "redis-server": "redis", "valkey-server": "valkey", "etcd": "etcd", "nats-server": "nats",
@@ -34,7 +33,7 @@ _SERVERS: Mapping[str, str] = MappingProxyType(
         "memcached": "memcached", "cockroach": "cockroachdb",
     }
 )  # fmt: skip
-_PROBES: Mapping[str, str] = MappingProxyType(
+_PROBES: Mapping[str, str] = frozendict(
     {
         "pg_isready": "postgresql", "redis-cli": "redis", "valkey-cli": "valkey", "mysqladmin": "mysql",
         "mongosh": "mongodb", "mongo": "mongodb", "rabbitmq-diagnostics": "rabbitmq", "rabbitmqctl": "rabbitmq",
@@ -51,7 +50,7 @@ _CLIENTS = frozenset(
 )  # fmt: skip
 _OPTIONS_WITH_NAME = frozenset({"-h", "--host", "-U", "-u", "--user", "--username", "-d", "--dbname"})
 """Options of clients: `-U postgres` starts no server."""
-_BROKER_KEYS: Mapping[str, str] = MappingProxyType(
+_BROKER_KEYS: Mapping[str, str] = frozendict(
     {
         "KAFKA_PROCESS_ROLES": "kafka", "KAFKA_ADVERTISED_LISTENERS": "kafka", "KAFKA_CFG_PROCESS_ROLES": "kafka",
         "KAFKA_CFG_ADVERTISED_LISTENERS": "kafka", "KAFKA_CONTROLLER_QUORUM_VOTERS": "kafka",
@@ -60,7 +59,7 @@ _BROKER_KEYS: Mapping[str, str] = MappingProxyType(
     }
 )  # fmt: skip
 """Variables that only a server of the technology reads."""
-_STORE_KEYS: Mapping[str, str] = MappingProxyType(
+_STORE_KEYS: Mapping[str, str] = frozendict(
     {
         "MYSQL_ROOT_PASSWORD": "mysql", "MYSQL_ROOT_PASSWORD_FILE": "mysql", "MARIADB_ROOT_PASSWORD": "mariadb",
         "MARIADB_ROOT_PASSWORD_FILE": "mariadb", "MONGO_INITDB_ROOT_USERNAME": "mongodb",

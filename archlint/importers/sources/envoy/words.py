@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from types import MappingProxyType
 
-RETRIED: Mapping[str, tuple[str, ...]] = MappingProxyType(
+RETRIED: Mapping[str, tuple[str, ...]] = frozendict(
     {
         # Envoy's `5xx` covers every 5xx response, and also getting no response.
         "5xx": ("5xx", "connect", "reset", "timeout"),

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from types import MappingProxyType
 
 from archlint.common.records import dataclass
 from archlint.production.parts import Origin, Part
@@ -26,7 +25,7 @@ _READ_TAGS = frozenset(
         "messaging.rabbitmq.destination.routing_key", "messaging.rabbitmq.routing_key",
     }
 )  # fmt: skip
-_KINDS = MappingProxyType({"1": "internal", "2": "server", "3": "client", "4": "producer", "5": "consumer"})
+_KINDS = frozendict({"1": "internal", "2": "server", "3": "client", "4": "producer", "5": "consumer"})
 
 
 @dataclass(slots=True)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from types import MappingProxyType
 
 from archlint.analysis.operations.support import is_release
 from archlint.common.records import dataclass, replace
@@ -41,7 +40,7 @@ _WITHOUT_DATA = ("mongos", "vtctld", "vtorc")
 _STORE = re.compile(r"(?:^|[-_])(?:db|database|sql)$")
 """Names of containers that hold a store of some kind."""
 _BUILT_ON = re.compile(r":(\d{1,2}\.\d{1,2}(?:\.\d{1,3})?)-v?\d{1,3}\.\d")
-_PORTS: Mapping[int, tuple[tuple[str, str], ...]] = MappingProxyType(
+_PORTS: Mapping[int, tuple[tuple[str, str], ...]] = frozendict(
     {
         3306: (("mariadb", "mariadb"), ("mysql", "mysql")),
         5432: (("postgres", "postgresql"), ("pgsql", "postgresql"), ("timescale", "postgresql")),

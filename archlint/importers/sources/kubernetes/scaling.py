@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
-from types import MappingProxyType
 
 from archlint.common.phrases import listed_names
 from archlint.common.records import dataclass, replace
@@ -30,7 +29,7 @@ _METRIC_WORDS = (
     ("concurren", "concurrency"), ("inflight", "concurrency"), ("in_flight", "concurrency"),
 )  # fmt: skip
 """Parts of metric names, each with the manifest's word for that metric."""
-TRIGGERS: Mapping[str, str] = MappingProxyType(
+TRIGGERS: Mapping[str, str] = frozendict(
     {
         "cpu": "cpu", "memory": "memory", "cron": "schedule",
         **dict.fromkeys(

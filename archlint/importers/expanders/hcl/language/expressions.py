@@ -5,7 +5,6 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence
 from functools import partial
-from types import MappingProxyType
 
 from archlint.importers.expanders.hcl.language import syntax
 from archlint.importers.expanders.hcl.language.collections import index, pairs
@@ -38,7 +37,7 @@ from archlint.importers.expanders.hcl.language.values import (
 from archlint.importers.reading.tokens import TOKEN
 
 Names = Mapping[str, Value]
-NO_NAMES: Names = MappingProxyType({})
+NO_NAMES: Names = frozendict()
 _MAX_EXAMPLE_DEPTH = 8
 _RETURN_AN_ARGUMENT = frozenset({"coalesce", "coalescelist", "tomap", "tolist", "toset", "sensitive", "nonsensitive"})
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from types import MappingProxyType
 
 from archlint.analysis.settings.configuration import size
 from archlint.common.records import dataclass
@@ -59,7 +58,7 @@ _JVM_VARIABLES = ("ES_JAVA_OPTS", "OPENSEARCH_JAVA_OPTS")
 _CLAIM = ("volumeClaimTemplates", EACH, "spec", "resources", "requests", "storage")
 _DISK = ("resources", "requests", "storage")
 
-SHAPES: Mapping[str, OperatorSchema] = MappingProxyType(
+SHAPES: Mapping[str, OperatorSchema] = frozendict(
     {
         "RabbitmqCluster.rabbitmq.com": OperatorSchema(
             "brokers",

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping
-from types import MappingProxyType
 
 from archlint.common.records import dataclass, field
 from archlint.importers.drafting.draft import Component, Draft, Section
@@ -67,7 +66,7 @@ class Resource:
 
 def primary_and_copies(name: str, *copies: str) -> Mapping[str, bool]:
     """Return Service names, each with whether it is read-only: False for `name`, True for `copies`."""
-    return MappingProxyType({name: False, **dict.fromkeys(copies, True)})
+    return frozendict({name: False, **dict.fromkeys(copies, True)})
 
 
 def state_settings(component: Component, settings: Part) -> None:
