@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from lab.claims import Advice, cautions, prevents
 from lab.experiment import Experiment, Measured, experiment
 from lab.servers import Servers, running

@@ -8,12 +8,11 @@ import json
 from collections.abc import Callable, Mapping, Sequence
 from functools import cache
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import yaml
 
 from archlint.cli.main import main
-from archlint.common.records import NamedTuple
 from archlint.manifest.units import parse_rate
 from archlint.plugin import show
 from lab.servers import LabError

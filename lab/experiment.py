@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from pathlib import Path
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from lab.claims import Claim, Prediction, shown
 from lab.servers import ROOT, Servers
 from lab.verdicts import Verdict

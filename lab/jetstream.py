@@ -7,9 +7,8 @@ import json
 import secrets
 import socket
 from collections.abc import Iterator
-from typing import Any, BinaryIO
+from typing import Any, BinaryIO, NamedTuple
 
-from archlint.common.records import NamedTuple
 from lab.servers import HOST, LabError
 
 POLL_TIMEOUT = 5.0

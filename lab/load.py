@@ -9,8 +9,8 @@ import statistics
 import time
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from lab.servers import HOST, BusyError, Servers
 
 Action = Callable[[], object]

@@ -19,9 +19,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from glob import glob
 from importlib import metadata
 from pathlib import Path
+from typing import NamedTuple
 from urllib.parse import parse_qs
-
-from archlint.common.records import NamedTuple
 
 ROOT = Path(__file__).resolve().parent.parent
 NODE_MODULES = Path(os.environ.get("NODE_PATH", ROOT / "build" / "lab" / "node_modules"))

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from lab.change import Procedure, measure_each
 from lab.claims import AnyAdvice, UnsafeState, Values, advises, reports
 from lab.experiment import Experiment, Measured, experiment, manifest_of

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from enum import IntEnum
-
-from archlint.common.records import NamedTuple
+from typing import NamedTuple
 
 WELL = 0.99
 """Share of good answers from which a system counts as well."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Mapping, Sequence
 from operator import attrgetter
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.changes import Change
@@ -19,7 +19,7 @@ from archlint.analysis.cascades.cached_answers import AfterExpiry
 from archlint.analysis.cascades.stopping import Element, SharedFate
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.formulas.windows import Failing, chance_kept
-from archlint.common.records import NamedTuple, dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.common.time_units import YEAR
 from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Component

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from archlint.analysis.duplicates.causes import Hedge, Restart, Retry
 from archlint.analysis.duplicates.redelivery import redelivering_technology
 from archlint.analysis.duplicates.resending import resend_of
-from archlint.common.records import NamedTuple
 from archlint.manifest.absent import NotApplicable
 from archlint.system.elements import Call, Topic
 

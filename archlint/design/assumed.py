@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.manifest.origins import ESTIMATED, ORIGINS, place_of_origin
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at

@@ -9,9 +9,9 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 from functools import lru_cache
+from typing import NamedTuple
 
 from archlint.analysis.formulas.queueing import MMc
-from archlint.common.records import NamedTuple
 from archlint.knowledge.planning.latency import Latency
 
 MAX_QUERIES = 500

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from typing import NamedTuple
 lazy import json
-
-from archlint.common.records import NamedTuple
 
 _EVENT = "event:"
 """A name with this prefix is a path of keys in GitHub's event file."""

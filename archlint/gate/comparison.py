@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.engine.changed_code import changes_code
 from archlint.files.discovery import Source, may_cite_code
 from archlint.gate.change_checks.hidden_findings import hidden_risks

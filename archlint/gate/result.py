@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple, dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.engine.findings.results import (
     Caution,
     DatedWaiver,

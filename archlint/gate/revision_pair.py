@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import cache
-from typing import Final, TypeVar, cast
+from typing import Final, NamedTuple, TypeVar, cast
 
-from archlint.common.records import NamedTuple, replace
+from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS

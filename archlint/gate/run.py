@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
+from typing import NamedTuple
 
 from archlint.common.notes import Note
 from archlint.common.phrases import listed_names
-from archlint.common.records import NamedTuple, replace
+from archlint.common.records import replace
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
 from archlint.engine.suppression.admission import admit_all
 from archlint.engine.teams.coverage import with_others_named

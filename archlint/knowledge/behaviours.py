@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Any, Literal
+from typing import Any, Literal, NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.knowledge.conditions import Condition, Setting, VersionRange
 
 BehaviourName = Literal[

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 from fnmatch import fnmatchcase
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.knowledge.running import plain_mode
 
 _BOUND = re.compile(r"(>=|<=|>|<|==)?(\d+(?:\.\d+)*)")

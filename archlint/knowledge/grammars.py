@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from functools import cache
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.knowledge.parsing import rows_of
 
 

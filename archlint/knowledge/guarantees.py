@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import Literal, get_args
+from typing import Literal, NamedTuple, get_args
 
-from archlint.common.records import NamedTuple
 from archlint.knowledge.blocks.names import Capability
 from archlint.knowledge.conditions import Condition
 from archlint.knowledge.source import Source

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from functools import cache
+from typing import NamedTuple
 
 from archlint.common.name_words import words_of_name
-from archlint.common.records import NamedTuple
 from archlint.knowledge.parsing import rows_of
 
 

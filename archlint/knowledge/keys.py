@@ -5,9 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
-from typing import Literal
+from typing import Literal, NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.knowledge.conditions import VersionRange
 
 _SEPARATORS = re.compile(r"[._-]+")

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Literal
-
-from archlint.common.records import NamedTuple
+from typing import Literal, NamedTuple
 
 Dimension = Literal["bytes", "seconds", "per_second", "bytes_per_second", "fraction", "money", "count"]
 

@@ -5,8 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
-
-from archlint.common.records import NamedTuple
+from typing import NamedTuple
 
 _IGNORED = r"[\s_-]+|\.0$"
 

@@ -7,9 +7,8 @@ because a start pays for the making of each class, and a dataclass takes several
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import Literal, get_args
+from typing import Literal, NamedTuple, get_args
 
-from archlint.common.records import NamedTuple
 from archlint.knowledge.behaviours import BehaviourName
 from archlint.knowledge.conditions import Condition as Condition
 from archlint.knowledge.conditions import Setting as Setting

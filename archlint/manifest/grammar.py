@@ -6,9 +6,9 @@ import math
 import re
 from collections.abc import Mapping
 from functools import lru_cache
-from typing import Literal
+from typing import Literal, NamedTuple
 
-from archlint.common.records import NamedTuple, dataclass
+from archlint.common.records import dataclass
 from archlint.common.time_units import DAY, HOUR, MINUTE, MONTH, WEEK, YEAR
 
 Dimension = Literal[

@@ -8,9 +8,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 from functools import cache
+from typing import NamedTuple
 
 from archlint.analysis.precautions.table import KEY, UNSET, PrecautionTarget, find_precaution
-from archlint.common.records import NamedTuple
 from archlint.fix import UNSPECIFIED, Precaution
 from archlint.knowledge.parsing import rows_of
 from archlint.production.certainty import GUESS, Guess, is_certain, is_whole

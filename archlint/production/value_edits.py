@@ -6,8 +6,8 @@ import re
 from collections import Counter
 from collections.abc import Hashable, Iterator
 from itertools import zip_longest
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.production.parts import Part
 
 NAME_KEYS = ("name", "Name", "key", "Key", "OptionName", "ParameterKey")

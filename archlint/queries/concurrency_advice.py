@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.cascade import Loss, OutOfSlots, cascade, if_hanging
@@ -17,7 +18,7 @@ from archlint.analysis.load.overload.breakers import FEW
 from archlint.analysis.load.overload.waiting import requests_making
 from archlint.analysis.timing.slow_targets import rounds, tries_of_slow
 from archlint.analysis.values import Known
-from archlint.common.records import NamedTuple, replace
+from archlint.common.records import replace
 from archlint.engine.findings.places import route_of
 from archlint.manifest.formatting import rounded_down
 from archlint.plugin import show

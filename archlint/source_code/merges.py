@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.common.records import NamedTuple
+from typing import NamedTuple
+
 from archlint.source_code.vocabulary import is_named, plain
 
 

@@ -6,8 +6,8 @@ import re
 from datetime import date, timedelta
 from functools import cache
 from itertools import pairwise
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.common.time_units import DAY, HOUR, MINUTE
 from archlint.system.elements import Job
 

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import datetime
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Element, Path, System
 lazy from archlint.manifest.models.waivers import WaiverSpec
 lazy from archlint.manifest.text.problems import Place

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.guaranteed import Answer, Missing
 from archlint.analysis.capabilities.journeys import Journey
 from archlint.analysis.capabilities.requirements import Requirement
 from archlint.checks.fixes.spare_replicas import advise_spare_replica_first
-from archlint.common.records import NamedTuple
 from archlint.plugin import (
     ERROR,
     WARNING,

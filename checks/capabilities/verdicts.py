@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from importlib import import_module
-from typing import Literal, TypeAlias
+from typing import Literal, NamedTuple, TypeAlias
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.journeys import Journey, journey
@@ -12,7 +12,6 @@ from archlint.analysis.capabilities.places import unknown_at
 from archlint.analysis.capabilities.requirements import Entrance, Requirement, entrances, stated_labels
 from archlint.analysis.capabilities.unread_settings import unread_settings
 from archlint.checks.capabilities.breaches import Breach, Hop, Rule, Satisfied, Undetermined
-from archlint.common.records import NamedTuple
 from archlint.plugin import Component, System, Unknown
 lazy from archlint.checks.capabilities.stated_levels import SHOWN_BY
 

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from archlint.checks.changes import guarded
 from archlint.checks.changes.value_pairs import changed_values
 from archlint.checks.changes.weakenings import provides_safeguard
-from archlint.common.records import NamedTuple
 from archlint.production.changes import Change, Revisions, base_backup_jobs
 from archlint.production.dumps import ANY_ENGINE, BackupJob, backup_jobs, is_datastore, store_name, text_of
 from archlint.production.identity import Address

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import memory_limit
 from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.technology import behaves, keeps_objects
-from archlint.common.records import NamedTuple
 from archlint.plugin import (
     INFO,
     WARNING,

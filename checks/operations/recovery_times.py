@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, NamedTuple
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
@@ -19,7 +19,6 @@ from archlint.analysis.replication.failover import fails_over_within_region
 from archlint.analysis.replication.recovery import time_without_failover
 from archlint.analysis.replication.redundancy import redundancy
 from archlint.checks.fixes.redundancy import advise_failover
-from archlint.common.records import NamedTuple
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

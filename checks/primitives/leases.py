@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable
+from typing import NamedTuple
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.harm import Harm, harm_of_message
@@ -28,7 +29,7 @@ from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.findings.citations import cite_limit
 from archlint.checks.fixes.settings import CLIENT_SCOPES, set_settings
 from archlint.checks.primitives.intervals import show_every
-from archlint.common.records import NamedTuple, replace
+from archlint.common.records import replace
 from archlint.fix import Fix, as_fix
 from archlint.plugin import (
     ERROR,

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.memo import once
@@ -12,7 +14,6 @@ from archlint.analysis.requests.kinds import made_together
 from archlint.analysis.technology import behind_pooler
 from archlint.checks.findings.assumed_harm import assume_duplicate_matters
 from archlint.checks.fixes.alternatives import key_edit, which_id
-from archlint.common.records import NamedTuple
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from lab.claims import Advice, FixThenStep, RunbookStep, Values
 from lab.nodes.mysql import MARIADB, MYSQL, Flavour, Node, Settings
 from lab.servers import Servers, happens_within, wait_until

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.common.records import NamedTuple
+from typing import NamedTuple
+
 from lab.experiment import Experiment, Measured, experiment
 from lab.retries.gate import blocks_duplicates
 from lab.retries.programs import Program, read_programs, run_program

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
-from archlint.common.records import NamedTuple
 from lab.servers import HOST, STARTUP, LabError, Servers, free_port, program, wait_until
 
 HUNG_AFTER = 20

@@ -5,10 +5,10 @@ from __future__ import annotations
 import sys
 from collections.abc import Mapping
 from pathlib import Path
+from typing import NamedTuple
 
 import yaml
 
-from archlint.common.records import NamedTuple
 from lab.retries.mock import Ledger, serving
 from lab.servers import HOST, NODE_MODULES, Servers, free_port, program, running, wait_until
 

@@ -6,8 +6,8 @@ import json
 import statistics
 import sys
 from collections.abc import Callable, Mapping
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from lab.servers import HOST, NODE_MODULES, ROOT, Server, Servers, free_port, program
 
 WINDOW = 180

@@ -169,40 +169,6 @@ def test_records_import_neither_dataclasses_nor_inspect() -> None:
     assert run.stdout == "[]\n", run.stderr
 
 
-class Span(records.NamedTuple):
-    """From start to end."""
-
-    start: int
-    end: int = 10
-
-    @property
-    def length(self) -> int:
-        return self.end - self.start
-
-
-def test_a_named_tuple_is_one_as_typing_makes_it() -> None:
-    assert (Span(3), Span(3).length, Span(3)._replace(end=4)) == ((3, 10), 7, (3, 4))
-    assert (repr(Span(3)), Span.__doc__, Span.__module__) == ("Span(start=3, end=10)", "From start to end.", __name__)
-    assert copy.deepcopy(Span(1, 2)) == Span(start=1, end=2)
-    with pytest.raises(AttributeError):
-        Span(3).other = 1
-
-
-def test_named_tuples_of_one_length_keep_their_own_names() -> None:
-    class Size(records.NamedTuple):
-        width: int
-        height: int
-
-    assert (Size(height=2, width=1)._asdict(), Span(1)._asdict()) == (
-        {"width": 1, "height": 2},
-        {"start": 1, "end": 10},
-    )
-    with pytest.raises(TypeError, match=r"Size.*'height'"):
-        Size(1)
-    with pytest.raises(ValueError, match="Size has no field end"):
-        Size(1, 2)._replace(end=3)
-
-
 def defined(source: str) -> dict[str, Any]:
     """In a module without `from __future__ import annotations`, where Python 3.14 evaluates annotations late."""
     names: dict[str, Any] = {"__name__": __name__, "records": records, "ClassVar": ClassVar}
@@ -214,22 +180,18 @@ def test_annotations_need_not_be_text() -> None:
     names = defined(
         "@records.dataclass(frozen=True)\n"
         "class Box:\n    width: int\n    SIDES: ClassVar[int] = 6\n    height: int = 2\n"
-        "class Pair(records.NamedTuple):\n    left: int\n    right: int = 2\n"
     )
     box = names["Box"]
-    pair = names["Pair"]
     assert (dataclasses.asdict(box(1)), box.SIDES) == ({"width": 1, "height": 2}, 6)
-    assert pair(1)._asdict() == {"left": 1, "right": 2}
 
 
 def test_annotations_may_name_what_is_not_defined_yet() -> None:
     names = defined(
         "from archlint.plugin import WARNING, Job, check\n"
         "@records.dataclass()\nclass Node:\n    next: Node | None\n"
-        "class Pair(records.NamedTuple):\n    left: Later\n"
         "@check('ACM001', 'late', severity=WARNING)\ndef late(job: Job, analyses: Analyses):\n    'A page.'\n"
     )
-    assert (names["Node"](None).next, names["Pair"](1).left, names["late"].check.subject) == (None, 1, "Job")
+    assert (names["Node"](None).next, names["late"].check.subject) == (None, "Job")
 
 
 def test_a_list_as_a_default_is_not_shared() -> None:
@@ -239,8 +201,3 @@ def test_a_list_as_a_default_is_not_shared() -> None:
 
     Basket().items.append("apple")
     assert Basket().items == ["bag"]
-
-
-def test_a_named_tuple_refuses_a_default_before_a_required_field() -> None:
-    with pytest.raises(TypeError, match="end has no default"):
-        defined("class Wrong(records.NamedTuple):\n    start: int = 0\n    end: int\n")

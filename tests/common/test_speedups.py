@@ -8,7 +8,6 @@ import gc
 import inspect
 import subprocess
 import sys
-import typing
 from collections.abc import Callable
 from itertools import product
 from pathlib import Path
@@ -79,31 +78,6 @@ def test_a_field_may_be_named_self(library: Any) -> None:
         self: str
 
     assert Links("/orders").self == "/orders"
-
-
-def uses_of_a_named_tuple(library: Any) -> list[object]:
-    class Span(library.NamedTuple):
-        start: int
-        end: int = 10
-
-    span = Span(3)
-    uses = [
-        lambda: (span, span.start, span[1], tuple(span), hash(span)),
-        lambda: Span(end=2, start=1),
-        lambda: Span(),
-        lambda: Span(1, other=2),
-        lambda: (span == (3, 10), span < Span(4)),
-        lambda: (span._replace(end=4), span._asdict(), Span._make([1, 2])),
-        lambda: (Span._fields, Span._field_defaults, Span.__match_args__),
-        lambda: copy.deepcopy(span),
-        lambda: list(inspect.signature(Span).parameters),
-        lambda: setattr(span, "start", 4),
-    ]
-    return [outcome(use) for use in uses]
-
-
-def test_a_named_tuple_acts_like_that_of_typing() -> None:
-    assert uses_of_a_named_tuple(records) == uses_of_a_named_tuple(typing)
 
 
 USES_OF_YAML = r"""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import inspect
 
-from archlint.common.speedups import record_classes
+from archlint.common import records
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.plugins import EntryPoint
 from archlint.engine.registry.registry import Registry
@@ -13,7 +13,7 @@ from archlint.engine.registry.registry import Registry
 def signature_of(function):
     """A record compiles its `__init__` on first use."""
     is_pending = "__record__" in vars(function) and "_lazy_init" in function.__init__.__qualname__
-    return inspect.signature(record_classes._real_dataclass(function) if is_pending else function)
+    return inspect.signature(records._real_dataclass(function) if is_pending else function)
 
 
 def is_set_by_init(owner, name):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterator
 from math import ceil
+from typing import NamedTuple
 
 from archlint.analysis.load.instances import placement, zones
 from archlint.analysis.machines import has_nodes, is_managed
@@ -15,7 +16,6 @@ from archlint.analysis.replication.members import commits_by_majority, replicati
 from archlint.analysis.replication.writes import copies_awaited
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import NamedTuple
 from archlint.manifest.absent import present
 from archlint.system.elements import Component, Datastore, stated
 lazy from archlint.analysis.geography.gravity import Geography

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from archlint.analysis.memo import once
 from archlint.analysis.technology import mode_of, running, served_at, technology_of
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Topic, stated
 lazy from archlint.analysis.availability.deployments import deployment_of
 lazy from archlint.knowledge.catalogue import Catalogue

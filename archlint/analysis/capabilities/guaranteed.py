@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
+from typing import NamedTuple
 
 from archlint.analysis.load.consumers import consumers
 from archlint.analysis.settings.configuration import Setting, flag
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import key_in_version_of, running, tier_of
 from archlint.analysis.values import Known
-from archlint.common.records import NamedTuple
 from archlint.fix import Remedy, joined, manual_step, quoted_edit
 from archlint.knowledge.blocks.names import Capability as Capability
 from archlint.knowledge.guarantees import ANY, Reason, Ruling, rule_on

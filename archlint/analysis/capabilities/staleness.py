@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Literal, TypeAlias
+from typing import Literal, NamedTuple, TypeAlias
 
 from archlint.analysis.capabilities.guaranteed import Capability, answer_of, missing
 from archlint.analysis.capabilities.places import unknown_at
@@ -13,7 +13,6 @@ from archlint.analysis.replication.counts import copies_of, replication_of
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import does, served_at
 from archlint.analysis.values import Unknown
-from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Cache, Call, Component, Datastore, Element, stated
 lazy from archlint.analysis.primitives.cache_entries import ttl_of
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from archlint.analysis.availability.losses import Losses, StaleCacheFallback
 from archlint.analysis.cascades.stopping import Element
@@ -12,7 +12,6 @@ from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.formulas.closures.widest import Closures, Edges
 from archlint.analysis.requests.paths import Entry, alternatives
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Flow
 
 _Node: TypeAlias = Component | StaleCacheFallback

@@ -11,7 +11,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cache, partial
 from itertools import groupby
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.cascades.cached_answers import AfterExpiry, CachedAnswers
@@ -35,7 +35,7 @@ from archlint.analysis.requests.covers import cache_missed_before
 from archlint.analysis.requests.graph import reach
 from archlint.analysis.requests.paths import Entry, share_of
 from archlint.analysis.requests.standbys import failover_targets
-from archlint.common.records import NamedTuple, dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import Cache, Component, Flow, Outside, stated
 
 _LossSet: TypeAlias = tuple[Element, ...]

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterator, Mapping, Sequence
 from functools import cache, cached_property
 from itertools import filterfalse
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.losses import Node
@@ -20,7 +20,6 @@ from archlint.analysis.formulas.closures.widest import Closures
 from archlint.analysis.formulas.requirements import Group
 from archlint.analysis.replication.leaders import StoreLeader
 from archlint.analysis.requests.paths import Entry, passed_by
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Flow
 lazy from archlint.analysis.cascades.cascade import OutageModel
 

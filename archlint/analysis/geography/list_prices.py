@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from archlint.analysis.memo import once
 from archlint.analysis.technology import technology_of
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, System, stated
 lazy from archlint.knowledge.catalogue import Catalogue
 

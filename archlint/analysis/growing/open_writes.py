@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.comparison import Measures
@@ -11,7 +12,6 @@ from archlint.analysis.limits.key_ceilings import lanes_of_keys
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.partitions.hot_keys import hot_key
 from archlint.analysis.usage.capacities import usages_of_mix
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Element
 
 

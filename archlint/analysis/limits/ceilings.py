@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, NamedTuple
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.figures import HasLoad, Term
 from archlint.analysis.limits.growth import Growth, growth_of
 from archlint.analysis.load.instances import greatest, surge
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, stated
 
 NEAR = 0.8

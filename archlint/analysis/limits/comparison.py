@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cached_property, lru_cache
 from itertools import chain
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
 from archlint.analysis.formulas.thresholds import NEAR, exceeds
 from archlint.analysis.limits.configured_values import configured_values
@@ -29,7 +29,6 @@ from archlint.analysis.settings.configuration import Setting, setting
 from archlint.analysis.settings.stated_settings import StatedSettings
 from archlint.analysis.technology import known_tier_in, platforms_of, protocols_of, running, server_of, technology_of
 from archlint.analysis.values import Unknown
-from archlint.common.records import NamedTuple
 from archlint.knowledge.measures import ACCESS_OF_MEASURE, MEASURES
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Component, Element, System, stated

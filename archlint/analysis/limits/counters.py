@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import math
-from typing import Any
+from typing import Any, NamedTuple
 
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import behaves, is_postgresql, technology_of
 from archlint.analysis.values import Unknown
 from archlint.common.name_words import words_of_name
-from archlint.common.records import NamedTuple
 from archlint.common.time_units import DAY, MONTH
 from archlint.system.elements import Component
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from typing import Any
+from typing import Any, NamedTuple
 
 from archlint.analysis.load.instances import zones as zones_of
 from archlint.analysis.replication.counts import replication_of
@@ -11,7 +11,6 @@ from archlint.analysis.settings.configuration import flag, time
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import does, known_technology
 from archlint.analysis.values import Unknown
-from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Component, stated
 
 SAVE = "3600 1 300 100 60 10000"

@@ -9,13 +9,12 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterator, Mapping
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
 from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.load.instances import greatest, instances_field
 from archlint.analysis.settings.protocols import HasSettings
 from archlint.analysis.values import Unknown
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Element, stated
 lazy from archlint.analysis.limits.participants import Involved
 lazy from archlint.analysis.load.partitions.busiest_units import BusiestUnit

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import datetime
+from typing import NamedTuple
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.growth import after, figures_date, month_name
-from archlint.common.records import NamedTuple
 from archlint.common.time_units import MONTH
 from archlint.system.elements import Component
 

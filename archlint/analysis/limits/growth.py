@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import datetime
 import math
+from typing import NamedTuple
 
 from archlint.analysis.load.partition_keys import key_of
 from archlint.analysis.values import Unknown
-from archlint.common.records import NamedTuple
 from archlint.common.time_units import MONTH
 from archlint.system.elements import NONE, Component, Datastore, stated
 

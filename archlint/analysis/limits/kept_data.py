@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import math
+from typing import NamedTuple
 
 from archlint.analysis.limits.measures.topics import Inflow
 from archlint.analysis.limits.partitioned_logs import SettingValue, copies, is_compacted, least_default_copies, setting
 from archlint.analysis.limits.retention import LOCAL, configured_retention, retention_of
 from archlint.analysis.load.partitions.busiest_units import busiest_unit
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Topic
 lazy from archlint.analysis.limits.figures import HasLoad, Subject
 lazy from archlint.analysis.settings.protocols import HasSettings

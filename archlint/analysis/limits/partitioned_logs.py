@@ -6,13 +6,12 @@ broker). Otherwise the technology's default applies, which the catalogue knows b
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, NamedTuple
 
 from archlint.analysis.load.instances import greatest, zones
 from archlint.analysis.settings.protocols import HasKnowledge, HasMeasures, HasSettings
 from archlint.analysis.technology import does, running, runs, technology_of, tier_in
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Broker, Component, Element, Publish, Topic, given, stated
 lazy from archlint.knowledge.technology import Setting, Technology, VersionRange
 

@@ -5,11 +5,10 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Mapping, Sequence
-from typing import Any, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import NamedTuple
 from archlint.common.time_units import DAY, HOUR, MINUTE, MONTH, WEEK, YEAR
 from archlint.system.elements import Call, Element, External, stated
 

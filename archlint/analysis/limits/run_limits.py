@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import math
+from typing import NamedTuple
 
 from archlint.analysis.technology import may_have_limits
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Component
 lazy from archlint.analysis.limits.comparison import Measures
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from archlint.analysis.limits.stated_limits import Bound, limit_from_instance_memory
-from archlint.common.records import NamedTuple
 lazy from archlint.analysis.limits.figures import Subject
 lazy from archlint.knowledge.technology import Limit
 lazy from archlint.system.elements import Element

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from archlint.analysis.limits.configured_values import ENDED_BY_TIMEOUT, capped_by
 from archlint.analysis.limits.figures import MeasureFunction, Subject
@@ -11,7 +11,6 @@ from archlint.analysis.limits.growth import FIXED
 from archlint.analysis.limits.measures.calls import CALL_MEASURES
 from archlint.analysis.limits.measures.table import MEASURE_FUNCTIONS
 from archlint.analysis.limits.stated_limits import Bound
-from archlint.common.records import NamedTuple
 from archlint.knowledge.measures import MEASURES, UNITS
 lazy from archlint.knowledge.technology import Limit, Setting, Technology
 lazy from archlint.system.elements import Component

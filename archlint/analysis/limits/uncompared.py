@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from archlint.analysis.limits.figures import Figure
 from archlint.analysis.limits.growth import WITH_LOAD
 from archlint.analysis.settings.configuration import named_setting
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Datastore, External, stated
 lazy from archlint.analysis.limits.comparison import Measures
 

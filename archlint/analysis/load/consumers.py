@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from typing import NamedTuple
 
 from archlint.analysis.load.instances import (
     copies_read,
@@ -29,7 +30,7 @@ from archlint.analysis.technology import behaves, is_home_made, is_log, mode_of
 from archlint.analysis.timing.usual_times import Batch, time_in_calls, usual_time
 from archlint.analysis.values import Derived, Known, Unknown, combine
 from archlint.common.phrases import counted
-from archlint.common.records import NamedTuple, dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.manifest.units import format_quantity
 from archlint.system.elements import Component, Consume, Topic, stated
 

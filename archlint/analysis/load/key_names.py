@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from archlint.common.name_words import words_of_name
-from archlint.common.records import NamedTuple
 from archlint.common.time_units import DAY, HOUR, MINUTE, WEEK
 from archlint.system.elements import NONE, stated
 

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from archlint.analysis.load.key_names import KeyPart, name_of_key, parts_of
 from archlint.analysis.load.plausibility import EffectiveValue, HottestShare, Split, believe, states_order
@@ -13,7 +13,7 @@ from archlint.analysis.memo import once
 from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.settings.meanings import counts_for
 from archlint.analysis.technology import behaves, keeps_objects, known_technology, served_at
-from archlint.common.records import NamedTuple, dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Component, Datastore, present, stated
 lazy from archlint.analysis.formulas.skew import hottest_share
 lazy from archlint.manifest.models.common import PartitionKeySpec

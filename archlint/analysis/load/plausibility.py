@@ -7,11 +7,11 @@ if that differs from the declared one. The messages are in `analysis/protections
 from __future__ import annotations
 
 import math
+from typing import NamedTuple
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.protections import ceilings as gaps
 from archlint.analysis.protections.model import Shortfall
-from archlint.common.records import NamedTuple
 from archlint.manifest.units import format_duration, format_quantity
 from archlint.system.elements import stated
 

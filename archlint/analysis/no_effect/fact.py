@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from archlint.analysis.no_effect.written import values_at
-from archlint.common.records import NamedTuple
 from archlint.manifest.text.tree import value_at
 from archlint.system.elements import Call, Component, Element, Flow, Path
 from archlint.system.references import Directory

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.common.records import NamedTuple
+from typing import NamedTuple
+
 from archlint.system.elements import Element
 
 KEEP_ONE = "Keep the value that matches production, and remove the other."

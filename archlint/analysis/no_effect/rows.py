@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from functools import cache
+from typing import NamedTuple
 
 from archlint.analysis.no_effect import arrivals, statements
 from archlint.analysis.no_effect.fact import FactWithoutEffect
 from archlint.analysis.no_effect.model import NoEffect
 from archlint.analysis.no_effect.written import is_handwritten, values_at
-from archlint.common.records import NamedTuple
 from archlint.knowledge.parsing import rows_of
 from archlint.manifest.field_paths import key_route
 from archlint.manifest.text.tree import value_at

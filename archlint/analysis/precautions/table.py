@@ -5,9 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from functools import cache
-from typing import cast
+from typing import NamedTuple, cast
 
-from archlint.common.records import NamedTuple
 from archlint.fix import UNSPECIFIED, Harm, Precaution
 from archlint.knowledge.parsing import rows_of
 from archlint.manifest.field_paths import first_key

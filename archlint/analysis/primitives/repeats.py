@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Iterator
+from typing import NamedTuple
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.nearest import NearestGoalSearch
 from archlint.analysis.memo import once
 from archlint.analysis.requests.links import Link, link_of, links_from
 from archlint.analysis.requests.units import ANY_ORIGIN, NO_FLOW, causes_of, restriction_of
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Call, Component, Consume, Job, Network, Publish, Service, Topic
 
 Sent = Call | Publish

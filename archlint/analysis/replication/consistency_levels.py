@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from archlint.analysis.formulas.quorums import majority
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.settings.configuration import Setting, named_setting
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.values import Unknown
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Datastore, stated
 
 READ_KEYS = ("read_consistency", "consistency", "consistency_level")

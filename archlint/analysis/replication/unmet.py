@@ -7,11 +7,10 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from archlint.analysis.settings.configuration import has_value, named_setting
 from archlint.analysis.technology import behaves, known_technology, runs_itself
-from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Component, Path, Topic, present, stated
 
 _UNREPLICATED: Mapping[Path, str] = {("replication",): NONE}

@@ -8,12 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import chain
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from archlint.analysis.formulas.graph import Graph, cyclic_components
 from archlint.analysis.memo import once
 from archlint.analysis.technology import behaves, slug_of
-from archlint.common.records import NamedTuple
 from archlint.system.elements import (
     Cache,
     Call,

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import NamedTuple
 
 from archlint.analysis.memo import once
 from archlint.analysis.requests.links import stated_links_from
 from archlint.analysis.requests.units import ANY_ORIGIN, Step, Unit, first_unit, units_at, units_of
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Call, Caller, Component, Consume, Element, Flow, Topic, Transaction, given
 
 

@@ -10,13 +10,12 @@ from collections import OrderedDict, defaultdict
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from functools import cache, cached_property, lru_cache, partial, reduce
 from operator import or_
-from typing import Literal, TypeVar
+from typing import Literal, NamedTuple, TypeVar
 
 from archlint.analysis.formulas.closures.bits import Bits, chosen
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.memo import first_system_of
 from archlint.analysis.requests.links import Link, RequestLinks, links_from
-from archlint.common.records import NamedTuple
 from archlint.manifest.absent import present
 from archlint.system.elements import (
     Cache,

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Element
 

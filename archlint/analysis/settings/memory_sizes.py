@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import math
+from typing import NamedTuple
 
 from archlint.analysis.settings.configuration import Setting
 from archlint.analysis.settings.meanings import bytes_in
 from archlint.analysis.technology import runs
-from archlint.common.records import NamedTuple
 from archlint.knowledge.keys import plain
 from archlint.knowledge.parsing import rows_of
 from archlint.system.elements import Component, stated

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from archlint.analysis.memo import once
 from archlint.analysis.settings.configuration import Setting, has_value
 from archlint.analysis.technology import catalogue_of, known_technology, managed_runner, mode_of, running
-from archlint.common.records import NamedTuple
 from archlint.fix import Fix, manual_step, quoted_edit
 from archlint.knowledge.conditions import Setting as Deployment
 from archlint.system.elements import Broker, Cache, Component, Datastore, stated

@@ -6,10 +6,10 @@ import math
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping
 from functools import partial
+from typing import NamedTuple
 
 from archlint.analysis.settings.configuration import Setting, flag, time
 from archlint.analysis.settings.stated_settings import StatedSettings
-from archlint.common.records import NamedTuple
 from archlint.knowledge.measures import UNITS
 from archlint.knowledge.technology import Backoff, Technology
 from archlint.system.elements import Caller, Component, Consume

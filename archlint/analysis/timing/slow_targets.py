@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import combinations, islice
+from typing import NamedTuple
 
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.analysis.formulas.thresholds import TOLERANCE, exceeds
@@ -26,7 +27,7 @@ from archlint.analysis.timing.retry_policy import (
 )
 from archlint.analysis.timing.usual_times import Batch, usual_time
 from archlint.analysis.values import Derived, Known, Unknown, combine
-from archlint.common.records import NamedTuple, dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Call, Caller, Component, Consume, Service, stated
 from archlint.system.implied_calls import to_broker, to_fallbacks
 lazy from archlint.analysis.formulas.tail import NAMES, LatencyTerm, leaves, quantiles_of

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping
+from typing import NamedTuple
 
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import in_sequence
 from archlint.analysis.requests.units import restriction_of
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Call, Caller, Component, Service, given, stated
 
 

@@ -6,7 +6,7 @@ import math
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from functools import partial
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from archlint.analysis.formulas.thresholds import exceeds, quotient
 from archlint.analysis.load.capacity import Capacity, ThroughputLimit
@@ -30,7 +30,7 @@ from archlint.analysis.usage.capacities import Amounts, capacity_usages, limit_s
 from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.usage.resources import held_by_requests
 from archlint.analysis.values import lower_bound_sum
-from archlint.common.records import NamedTuple, dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import Cache, Call, Caller, Component, Consume, Publish, Service, given
 
 _Node: TypeAlias = Consume | Call | Publish | tuple[Component, str | None]

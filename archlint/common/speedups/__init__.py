@@ -8,7 +8,6 @@ with the standard approach.
     process.exit_at_once                        sys.exit              8%
     yaml_import                                 import yaml           6%
     process.without_garbage_collection          the collector runs    6%
-    named_tuples                                typing.NamedTuple     5%
 
 The percentages are CPU instructions for `archlint check` on a small shop's manifest, which takes about a billion on
 Python 3.11. To measure an optimisation, replace it with the standard approach and run

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from typing import NamedTuple
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.memo import once
-from archlint.common.records import NamedTuple, replace
+from archlint.common.records import replace
 from archlint.engine.questions.specific import direct_senders
 from archlint.knowledge.questions import FieldQuestion, field_questions
 from archlint.plugin import Check, show

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import NamedTuple
 
 from archlint.analysis.technology import catalogue_of, states_technology
-from archlint.common.records import NamedTuple, replace
+from archlint.common.records import replace
 from archlint.engine.questions.wording import question_at
 from archlint.knowledge.questions import FieldQuestion
 from archlint.knowledge.words import word_set

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from archlint.analysis.precautions.table import UNSET, find_precaution, may_have_row, rows_by_field
-from archlint.common.records import NamedTuple
 from archlint.engine.findings.places import concrete_path
 from archlint.fix import UNSPECIFIED, Alternative, FieldEdit, Precaution, distinct_precautions
 from archlint.manifest.field_paths import format_route

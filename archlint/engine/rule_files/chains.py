@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.engine.registry.field_types import ITEM
 
 _TOKEN = re.compile(

@@ -8,8 +8,9 @@ Each caller that differs from the defaults says why, next to its argument.
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple, dataclass
+from archlint.common.records import dataclass
 lazy from archlint.engine.findings.results import ReportedFinding
 lazy from archlint.plugin import Severity
 

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from archlint.analysis.precautions.state import comparable, current_value, edited_component, table_field, target_of
 from archlint.analysis.precautions.table import UNSET, find_precaution, risky_fields
-from archlint.common.records import NamedTuple
 from archlint.gate.diff.fields import SETTINGS, ChangedField, overlap
 from archlint.gate.diff.owners import owner_of
 from archlint.gate.snapshots.system_snapshot import canonical_technology

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from archlint.analysis.precautions.state import comparable, target_of
 from archlint.analysis.precautions.table import KEY, UNSET, find_precaution, risky_fields
-from archlint.common.records import NamedTuple
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.places import route_of
 from archlint.engine.live.instructions import current_part, enclosing_part

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cached_property
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.files.discovery import may_cite_code, shown_path
 from archlint.gate.change_checks.runs import unquoted_origin
 from archlint.gate.code.values import fields_citing

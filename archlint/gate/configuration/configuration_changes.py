@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterator, Sequence
+from typing import NamedTuple
 
 from archlint.common.phrases import listed
-from archlint.common.records import NamedTuple
 from archlint.engine.findings.fingerprint import fingerprint
 from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.priority import priority

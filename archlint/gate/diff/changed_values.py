@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterator
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple, dataclass, field
+from archlint.common.records import dataclass, field
 from archlint.gate.diff.key_edits import edits_in, lines_of, steps_of
 from archlint.gate.diff.line_values import HEADING, ComputedValue, assignments_on, edits_on_lines
 from archlint.gate.diff.lines import NUMBER_OR_BOOLEAN, ChangedFile

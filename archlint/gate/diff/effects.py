@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cache
-from typing import Any
+from typing import Any, NamedTuple
 
-from archlint.common.records import NamedTuple, dataclass
+from archlint.common.records import dataclass
 from archlint.gate.diff.fields import SETTINGS, ChangedField
 from archlint.gate.diff.owners import owner_of
 from archlint.gate.snapshots.values import FieldValue, as_text, element_at

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.gate.diff.lines import TEMPLATE_CODE, ChangedFile, without_comment
 from archlint.production.parts import Fields, Part
 from archlint.production.value_edits import NAME_KEYS, VALUE_KEYS, ValueEdit

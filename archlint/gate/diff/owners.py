@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.common.records import NamedTuple
+from typing import NamedTuple
+
 from archlint.gate.matching.elements import NAMED_SECTIONS, TOPICS
 from archlint.manifest.field_paths import targets_of_link
 from archlint.manifest.models import EDGE_KEYS

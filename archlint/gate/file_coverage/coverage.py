@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 lazy from archlint.engine.findings.results import FileVerdict
 
 

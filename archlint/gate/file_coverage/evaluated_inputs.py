@@ -6,8 +6,8 @@ import os
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Sequence
 from functools import cached_property
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.inputs import HELM, Inputs
 from archlint.production.parts import Part, nested_mappings

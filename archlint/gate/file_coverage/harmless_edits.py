@@ -6,9 +6,10 @@ import os
 import re
 from collections.abc import Container, Iterator, Sequence
 from functools import cache, cached_property
+from typing import NamedTuple
 
 from archlint.common.phrases import listed
-from archlint.common.records import NamedTuple, replace
+from archlint.common.records import replace
 from archlint.engine.findings.results import FileVerdict
 from archlint.files.revision import Revision
 from archlint.gate.context import GateContext

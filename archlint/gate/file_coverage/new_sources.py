@@ -9,8 +9,8 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.engine.findings.results import FileVerdict
 from archlint.files.discovery import shown_path
 from archlint.files.inventory import UnreadInput, is_excluded_part, part_id

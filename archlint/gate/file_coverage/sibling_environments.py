@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterable, Iterator, Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.engine.findings.results import FileVerdict
 from archlint.files.discovery import shown_path
 from archlint.files.revision import Revision

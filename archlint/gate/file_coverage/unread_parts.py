@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterable, Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.files.inventory import UnreadInput
 from archlint.gate.diff.key_edits import lines_of
 from archlint.gate.diff.lines import ChangedFile

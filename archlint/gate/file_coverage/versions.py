@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from typing import NamedTuple
 
 from archlint.common.name_words import words_of_name
-from archlint.common.records import NamedTuple
 from archlint.gate.diff.key_edits import steps_of, values_of
 from archlint.importers.selection.gaps import key_of_location
 from archlint.knowledge.generated.known_names import NAMES

@@ -5,8 +5,8 @@ from __future__ import annotations
 import os
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.scope import includes_folder
 from archlint.files.discovery import is_manifest

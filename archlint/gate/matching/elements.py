@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.engine.findings.fingerprint import COMPONENT, Route
 from archlint.gate.snapshots.system_snapshot import SystemSnapshot, mappings_in
 from archlint.manifest.models import SECTIONS

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.manifest.field_paths import item_name
 lazy from archlint.gate.snapshots.values import FieldValue
 

@@ -10,8 +10,8 @@ from collections.abc import Callable, Iterator, Sequence, Set
 from datetime import date
 from difflib import SequenceMatcher
 from itertools import zip_longest
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.engine.trials import link_alone
 from archlint.files.live_manifests import is_live
 from archlint.manifest.loading import load

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 from functools import cache, cached_property
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.engine.findings.needed_ignores import PLACEHOLDER
 lazy from archlint.engine.suppression.ignore_syntax import WrittenIgnore, written_ignores
 lazy from archlint.gate.revision_pair import RevisionPair

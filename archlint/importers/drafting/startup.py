@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain, takewhile
+from typing import NamedTuple
 
 from archlint.analysis.operations.support import runtime_in, support_of_runtime, withdrawal_of
 from archlint.analysis.settings.configuration import size, time
-from archlint.common.records import NamedTuple
 from archlint.importers.drafting.configuration import without_comments
 from archlint.importers.drafting.draft import Component, Statement
 from archlint.importers.drafting.quantities import duration

@@ -6,8 +6,9 @@ import re
 from collections.abc import Iterable, Mapping
 from functools import cache
 from pathlib import Path
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple, dataclass
+from archlint.common.records import dataclass
 from archlint.knowledge.compiling import compiled
 from archlint.knowledge.planning.capacity import BASES, EACH, SERVES, Capacity
 from archlint.knowledge.planning.latency import REPLICATIONS, Latency, key_of

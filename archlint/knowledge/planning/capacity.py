@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Literal, get_args
+from typing import Literal, NamedTuple, get_args
 
-from archlint.common.records import NamedTuple
 from archlint.knowledge.source import Source
 
 Serves = Literal["reads", "writes", "operations", "transactions", "requests", "messages", "data", "scanned", "units"]

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import math
-
-from archlint.common.records import NamedTuple
+from typing import NamedTuple
 
 REPLICATIONS = ("none", "sync", "quorum")
 

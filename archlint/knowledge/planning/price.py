@@ -5,9 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Collection, Iterable, Mapping
 from functools import cached_property, lru_cache
-from typing import Literal, get_args
-
-from archlint.common.records import NamedTuple
+from typing import Literal, NamedTuple, get_args
 
 Pays = Literal[
     "instance", "node", "vcpu", "memory", "storage", "reads", "writes", "requests", "messages", "data", "data_in",

@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from importlib import import_module
 from types import GenericAlias
-from typing import Any, Literal
+from typing import Any, Literal, NamedTuple
 
-from archlint.common.records import NamedTuple
 lazy from archlint.manifest.fields import Name
 
 Shape = Literal["one", "named", "list"]

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
-from archlint.common.records import NamedTuple, dataclass, field, replace
+from archlint.common.records import dataclass, field, replace
 from archlint.manifest.text.building import ManifestTreeBuilder
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.problems import Path, Place, Problem

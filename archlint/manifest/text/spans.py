@@ -12,8 +12,9 @@ from array import array
 from bisect import bisect_left, bisect_right
 from itertools import accumulate
 from operator import itemgetter
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple, dataclass, field
+from archlint.common.records import dataclass, field
 from archlint.common.speedups.yaml_import import LOADER, yaml
 from archlint.manifest.text.problems import On, Path, Place
 from archlint.manifest.text.tree import NAMING

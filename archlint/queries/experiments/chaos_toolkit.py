@@ -9,12 +9,12 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.technology import catalogue_of
-from archlint.common.records import NamedTuple, replace
+from archlint.common.records import replace
 from archlint.knowledge.technology import Command
 from archlint.queries.commands import Commands, fails_over_elsewhere
 from archlint.queries.experiments import watching

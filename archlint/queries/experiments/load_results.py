@@ -8,9 +8,8 @@ from __future__ import annotations
 import datetime
 import re
 from collections.abc import Iterator, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.plugin import show
 from archlint.queries.experiments.k6 import RAMP
 from archlint.queries.experiments.results import ExperimentResult, ExperimentRun, as_dict

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.values import Unknown
 from archlint.checks.capabilities.breaches import Breach, Hop, Satisfied
 from archlint.checks.capabilities.verdicts import State, Verdict, verdicts
-from archlint.common.records import NamedTuple
 from archlint.engine.findings.places import locate
 from archlint.engine.reporting.precautions import precautions_of
 from archlint.fix import as_fix, join_alternatives, with_cautions

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Mapping, Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.report.diagram.columns import Node
 from archlint.report.diagram.levels import Size
 

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Mapping, Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.report.diagram.columns import Edge, Node
 from archlint.report.diagram.ports import Link
 

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.report.diagram.text_formats import mermaid_box
 lazy from archlint.engine.findings.listed_edits import ListedEdit
 

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Hashable, Iterable, Iterator, Sequence
+from typing import NamedTuple
 
 from archlint.common.phrases import abridged, counted, listed, listed_fields, with_full_stop
-from archlint.common.records import NamedTuple, dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.common.time_units import MINUTE
 from archlint.engine.exit_codes import fails_run
 from archlint.engine.findings.grouping import similarity_key

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from difflib import SequenceMatcher
 from functools import cached_property
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.source_code.citations.source_files import CodeFile
 from archlint.source_code.citations.spans import overlap
 

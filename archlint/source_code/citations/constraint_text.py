@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.source_code.citations.migrations import DROP
 from archlint.source_code.citations.source_files import CLOSING, OPENING, CodeFile
 from archlint.source_code.vocabulary import is_named, plain, words_in

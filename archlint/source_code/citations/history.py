@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from functools import cache, cached_property, partial
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.files.discovery import READ_AT_MOST
 from archlint.files.errors import UsageError
 from archlint.files.git import Repository

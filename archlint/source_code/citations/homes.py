@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import deque
 from functools import lru_cache
 from itertools import islice
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.knowledge.languages import language_of
 from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.following import FollowedSpan

@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from functools import cache
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple, replace
+from archlint.common.records import replace
 from archlint.files.log import debug
 from archlint.knowledge.languages import is_source_code
 from archlint.source_code.citations.pairing import unpaired

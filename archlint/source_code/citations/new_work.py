@@ -8,8 +8,8 @@ from collections.abc import Callable, Hashable, Iterator, Sequence
 from enum import StrEnum
 from functools import cache
 from itertools import islice
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.knowledge.languages import Language
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.words import word_set

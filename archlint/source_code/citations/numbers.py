@@ -6,8 +6,9 @@ import math
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple, dataclass
+from archlint.common.records import dataclass
 from archlint.knowledge.languages import TIME_SCALES
 from archlint.knowledge.words import word_list
 from archlint.manifest.grammar import DURATIONS

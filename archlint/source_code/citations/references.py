@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple, replace
+from archlint.common.records import replace
 from archlint.knowledge.words import word_set
 from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.claims import claims_of, declared_key

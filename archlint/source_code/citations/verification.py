@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple, dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.manifest.citations import CitedValue
 from archlint.manifest.grammar import DURATIONS
 from archlint.manifest.text.credentials import names_a_secret

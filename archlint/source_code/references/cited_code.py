@@ -5,8 +5,8 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Sequence
 from functools import cached_property
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.source_code.entries import counterpart
 from archlint.source_code.syntax.differences import CodeDifference
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule

@@ -6,8 +6,8 @@ import posixpath
 import re
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from functools import cache, cached_property, lru_cache
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.source_code.budget import spend
 from archlint.source_code.references.cited_code import ChangedReference, CitedCode, is_common, stem_of
 from archlint.source_code.retries.signs import classes_in

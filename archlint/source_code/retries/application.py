@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache, cached_property
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.knowledge.grammars import grammar_of
 from archlint.knowledge.languages import language_of, may_configure_worker
 from archlint.source_code.retries.signs import classes_in, is_for_production, stem_of

@@ -10,8 +10,8 @@ import re
 import string
 from collections.abc import Collection, Iterable, Iterator
 from functools import cache, cached_property, lru_cache
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.knowledge.retries import retry_facts
 from archlint.source_code.retries.application import ApplicationCode, CodeClass, class_of, method_behind
 from archlint.source_code.retries.neighbours import FileNeighbours

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.source_code.readers.markers import is_claim
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.failures import is_error_of

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from itertools import dropwhile
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.source_code.budget import trace_cache
 from archlint.source_code.readers.markers import is_claim, is_insert
 from archlint.source_code.tracing.terms import CALLS, LITERALS, NOTHING, NULL, SELF, SETUP, Term

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple, dataclass
+from archlint.common.records import dataclass
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.failures import AttemptFailure
 from archlint.source_code.retries.payments import provider_of

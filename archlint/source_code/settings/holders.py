@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from bisect import bisect_right
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.source_code.merges import Merge, merge_named
 from archlint.source_code.syntax.nodes import EMPTY, SyntaxNode
 

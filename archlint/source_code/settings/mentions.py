@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from enum import Enum, auto
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.source_code.syntax.nodes import SyntaxNode
 
 

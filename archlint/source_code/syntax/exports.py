@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-
-from archlint.common.records import NamedTuple
+from typing import NamedTuple
 
 DEFAULT = "default"
 _LISTED = re.compile(

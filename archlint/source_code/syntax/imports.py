@@ -6,8 +6,8 @@ import posixpath
 import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.source_code.syntax.exports import DEFAULT, ImportedName, exports_in
 from archlint.source_code.syntax.modules import CodeDefinition, ParsedModule
 

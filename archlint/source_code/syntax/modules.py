@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Hashable, Iterator, Sequence
 from functools import cache, cached_property, lru_cache
+from typing import NamedTuple
 
 from tree_sitter import Node
 
-from archlint.common.records import NamedTuple
 from archlint.knowledge.grammars import Grammar, roles_of
 from archlint.source_code.budget import spend
 from archlint.source_code.syntax.exports import DEFAULT, ImportedName, module_path

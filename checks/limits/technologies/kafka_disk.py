@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_down, round_up
 from archlint.analysis.limits.kept_data import Kept, kept_by, largest_partition
@@ -10,7 +12,6 @@ from archlint.analysis.load.instances import greatest
 from archlint.analysis.load.partitions.hot_keys import hot_key
 from archlint.analysis.technology import states_technology
 from archlint.checks.fixes.purposes import WITHIN_LIMIT
-from archlint.common.records import NamedTuple
 from archlint.common.time_units import DAY
 from archlint.plugin import (
     ERROR,

@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable
 from itertools import pairwise
+from typing import NamedTuple
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.figures import Figure, Found, MeasureTable, Relation, Subject, Term, missing_if
@@ -22,7 +23,6 @@ from archlint.analysis.load.partitions.hot_keys import cooler_write_keys, keys_o
 from archlint.analysis.load.partitions.key_data import record_size
 from archlint.analysis.requests.links import is_dead_letter
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Call, Component, Datastore, Publish, Topic, stated
 
 KIB = 1024.0

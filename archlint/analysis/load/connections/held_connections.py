@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import NamedTuple
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import NamedTuple
 from archlint.system.elements import NONE, Call, Component, Datastore, External, Service, stated
 
 

@@ -16,6 +16,7 @@ import sys
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
+from typing import NamedTuple
 
 from archlint.analysis.formulas.graph import Graph, strongly_connected_components
 from archlint.analysis.load.capacity import Capacity
@@ -40,7 +41,7 @@ from archlint.analysis.timing.retry_policy import (
     try_limit,
 )
 from archlint.analysis.values import Derived, Known, Unknown, combine, gather
-from archlint.common.records import NamedTuple, dataclass
+from archlint.common.records import dataclass
 from archlint.system.elements import (
     NONE,
     Call,

@@ -6,6 +6,7 @@ import math
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from functools import cached_property
+from typing import NamedTuple
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.load.instances import estimated_rate, greatest, scale
@@ -18,7 +19,7 @@ from archlint.analysis.load.rates.traffic import TrafficMap
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import logical_stores, server_of
 from archlint.analysis.values import Derived, Known, Unknown
-from archlint.common.records import NamedTuple, dataclass, replace
+from archlint.common.records import dataclass, replace
 from archlint.system.elements import (
     Broker,
     Cache,

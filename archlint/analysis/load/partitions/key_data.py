@@ -6,7 +6,7 @@ writes; reads say nothing about size. The mean is a lower bound. A key with a ti
 
 from __future__ import annotations
 
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.partition_keys import HotKey, Key, key_of, keys_of
@@ -16,7 +16,6 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.settings.meanings import seconds_in, setting_for
 from archlint.analysis.technology import known_technology, served_at
 from archlint.analysis.values import Known
-from archlint.common.records import NamedTuple
 from archlint.common.time_units import DAY
 from archlint.system.elements import Component, stated
 

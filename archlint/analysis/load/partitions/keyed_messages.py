@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterator
+from typing import NamedTuple
 
 from archlint.analysis.load.key_names import name_of_key, without_spelling
 from archlint.analysis.load.rates.offered_load import Load, load_of
@@ -10,7 +11,6 @@ from archlint.analysis.load.rates.propagation import Terms, solve_sums
 from archlint.analysis.memo import first_system_of, once
 from archlint.analysis.requests.units import ANY_ORIGIN, Step, Unit, causes_of, starts_of, units_of
 from archlint.analysis.values import Known
-from archlint.common.records import NamedTuple
 from archlint.system.elements import (
     Cache,
     Call,

@@ -5,13 +5,14 @@ The Java producer of Kafka does so since 3.3, however slowly the batch fills (KI
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from archlint.analysis.load.consumers import pace_of
 from archlint.analysis.load.partitions.hot_keys import partitions_of
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.settings.configuration import named_setting, size
 from archlint.analysis.technology import behaves, known_technology, runs
 from archlint.analysis.values import Known
-from archlint.common.records import NamedTuple
 from archlint.knowledge.words import word_list
 from archlint.system.elements import NONE, Component, Consume, Publish, Topic
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import copy
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
+from typing import NamedTuple
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.load.plausibility import RateLimit, StatedLoad, believe
@@ -19,7 +20,6 @@ from archlint.analysis.load.rates.offered_load import STORES, Load, load_fields,
 from archlint.analysis.load.rates.propagation import MISSING, Amount, RunningSum, Solution
 from archlint.analysis.memo import LazyMapping
 from archlint.analysis.protections.model import Shortfall
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Service, Topic, stated
 lazy from archlint.analysis.load.rates.coinciding_peaks import CoincidingPeaks
 

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from typing import NamedTuple
 
 from archlint.analysis.load.rates.propagation import Inflow, Sender, Traffic
 from archlint.analysis.requests.links import Link, assumed_links_from
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Component, Datastore, System, Transaction, stated
 
 

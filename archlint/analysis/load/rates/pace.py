@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import math
-from typing import TypeVar
+from typing import NamedTuple, TypeVar
 
 from archlint.analysis.load.instances import scale
 from archlint.analysis.memo import once
 from archlint.analysis.requests.links import is_cached
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import NamedTuple
 from archlint.system.elements import Call, Client, Component, Job, Publish, Service, stated
 from archlint.system.schedules import schedule_of, usual_gap
 lazy from archlint.manifest.models.calls import CallSpec, PublishSpec

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Container, Hashable, Iterator, Mapping
-from typing import TypeAlias, TypeVar, cast
+from typing import NamedTuple, TypeAlias, TypeVar, cast
 
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.analysis.values import Known
-from archlint.common.records import NamedTuple, dataclass, field
+from archlint.common.records import dataclass, field
 from archlint.system.elements import Call, Component, Flow, Publish, Transaction
 
 BUDGET = 60_000

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from typing import NamedTuple
 
 from archlint.common.phrases import listed_names
-from archlint.common.records import NamedTuple
 from archlint.importers.drafting.addresses import named_hosts
 from archlint.importers.drafting.declared import links_from
 from archlint.importers.drafting.draft import Component, Draft, Section

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
-from archlint.common.records import NamedTuple
 from archlint.importers.drafting.draft import Component
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.sources.cloud.amounts import amount_of, is_set, state_ceiling
