@@ -47,21 +47,23 @@ lazy import argparse
 
 import yaml
 
-from archlint.common.records import dataclass, field, replace
+from archlint.common.records import dataclass, field
 from archlint.common.speedups.yaml_import import LOADER
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, ManifestError
 from archlint.engine.findings.results import Report, ReportedFinding
+from archlint.engine.linting import check_sources
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.documentation import SECTIONS, page_of
 from archlint.engine.registry.registry import Registry
 from archlint.engine.registry.selection import ALL, Layer, selected
-from archlint.engine.session import Request, check_side, check_sources
+from archlint.engine.request import Request, Side
 from archlint.files.discovery import Source
 from archlint.files.overlay import File, Folder, Node, Overlay
 from archlint.files.tree import DISK, Tree
-from archlint.gate.comparison import compare
+from archlint.gate.checking import check_uncached
 from archlint.gate.context import GateContext
+from archlint.gate.head_findings import compare
 from archlint.plugin import Check
 
 TODAY = datetime.date(2026, 11, 15)
@@ -193,7 +195,7 @@ def lint(
     registry = registry if registry is not None else load_registry()
     content = text.encode() if isinstance(text, str) else text
     source, tree, before = _split_off_files(Source(name, content))
-    request = Request(today=today, tree=tree, before=before)
+    request = Request(today=today, tree=tree, side=Side(before=before))
     checks = registry.checks if select == (ALL,) else selected(registry, [Layer(select=select)])
     settings_of = uniform_settings(checks, profile)
     if before is None:
@@ -201,11 +203,11 @@ def lint(
     # The text includes files of a base revision, so check it as a change from that revision.
     manifest = f"{_FOLDER}/archlint.yaml"
     old_source = Source(source.name, before.content(manifest)) if before.is_file(manifest) else source
-    base = (replace(request, tree=before, before=None, allow_empty=True), [old_source])
+    base = (Request(today=today, tree=before, allow_empty=True), [old_source])
     changed = _changed_files(before, tree)
     difference = _InMemoryDifference(before, tree, changed=changed)
-    context = GateContext(difference, request, [source], settings_of)
-    return compare(context, base, partial(check_side, settings_of, registry)).report
+    context = GateContext(difference, request, [source], settings_of, registry)
+    return compare(context, base, partial(check_uncached, context)).report
 
 
 def _changed_files(before: Tree, after: Tree) -> tuple[str, ...]:

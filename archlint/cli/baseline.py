@@ -34,9 +34,11 @@ from archlint.files.errors import UsageError
 from archlint.files.shell import shell_words
 lazy from archlint.cli.editing.writing import save_edits, saved_text
 lazy from archlint.editing.lines import with_line_ends_of
+lazy from archlint.engine.exit_codes import exit_code
 lazy from archlint.engine.findings.results import Report
 lazy from archlint.engine.registration import load_registry
-lazy from archlint.engine.session import Request, exit_code, run, settings_finder
+lazy from archlint.engine.request import Request, settings_finder
+lazy from archlint.engine.session import run
 lazy from archlint.engine.suppression.baseline import DEFAULT_FILE, Baseline
 lazy from archlint.engine.suppression.baseline_file import read_baseline, render_baseline
 lazy from archlint.engine.suppression.baseline_update import BaselineComparison, Update, compare, pruned, written

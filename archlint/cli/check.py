@@ -5,7 +5,9 @@ from __future__ import annotations
 import datetime
 import os
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -55,13 +57,16 @@ lazy from archlint.engine.configuration.shown import settings_rows
 lazy from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 lazy from archlint.engine.findings.results import Report
 lazy from archlint.engine.registration import load_registry
-lazy from archlint.engine.request import Imports, Request
-lazy from archlint.engine.session import names_of, run, settings_finder
+lazy from archlint.engine.request import NO_COMPARISON, Imports, Request, Side, settings_finder
+lazy from archlint.engine.session import run
 lazy from archlint.engine.teams.reading import own_manifests
 lazy from archlint.engine.teams.skipped_siblings import with_skipped_siblings
+lazy from archlint.engine.texts import names_of
 lazy from archlint.files.discovery import READ_AT_MOST, is_manifest
 lazy from archlint.files.shell import shell_words
 lazy from archlint.gate.configuration.base_settings import with_base_technologies
+lazy from archlint.gate.request import GateOptions, GateRequest
+lazy from archlint.gate.run import run_gate
 lazy from archlint.gate.unrelated_change import report_of_unrelated_change
 lazy from archlint.knowledge.dates import OLD_DATA
 lazy from archlint.queries.changes import FlowAndCostChanges, flow_and_cost_changes
@@ -200,14 +205,16 @@ def command(context: click.Context, /, **options: Any) -> int:
     return run_check(context, settings, _with_named_files, **options)
 
 
-def _with_named_files(request: Request, source: str | None, further: tuple[str, ...], objective: str | None) -> Request:
-    return with_sources(request, source, further, objective_for(objective, source))
+def _with_named_files(
+    gate: GateRequest, source: str | None, further: tuple[str, ...], objective: str | None
+) -> GateRequest:
+    return replace(gate, head=with_sources(gate.head, source, further, objective_for(objective, source)))
 
 
 def run_check(
     context: click.Context,
     settings: RunSettings,
-    complete: Callable[[Request, str | None, tuple[str, ...], str | None], Request],
+    choose_inputs: Callable[[GateRequest, str | None, tuple[str, ...], str | None], GateRequest],
     /,
     paths: tuple[str, ...],
     select: tuple[str, ...],
@@ -238,7 +245,7 @@ def run_check(
     color: str,
     **configured: Any,
 ) -> int:
-    """Run `check` with its parsed options, and return the exit code. `complete` adds the files to read."""
+    """Run `check` with its parsed options, and return the exit code. `choose_inputs` adds the files to compare."""
     outputs = settings.outputs()
     _reject_clashing(outputs)
     if not (show_settings or show_files or show_accepted):
@@ -267,11 +274,8 @@ def run_check(
         stdin=sys.stdin.buffer.read(READ_AT_MOST) if STANDARD_INPUT in paths else None,
         stdin_filename=stdin_filename,
         baseline=settings.baseline(),
-        new_since=new_since,
-        revision=settings.revision,
+        side=Side(settings.revision),
         tree=settings.revision.now if settings.revision else settings.tree,
-        allow_new_ignores=allow_new_ignores,
-        fail_on_not_judged=settings.setting("fail-on-not-judged", "fail_on_not_judged").value,
         rules=settings.rules(),
         check_timeout=check_timeout,
         configurations=settings.configurations,
@@ -284,8 +288,6 @@ def run_check(
         tries_fixes=True,
         audits_origins=STANDARD_INPUT not in paths,
         cache=not no_cache,
-        shows_only_new=new_since is not None and not show_unknown and _WITH_OLD_FINDINGS.isdisjoint(formats),
-        spares_productions=_WITH_ALL_PRODUCTIONS.isdisjoint(formats),
         cores=None,
     )
     if show_settings or show_files:
@@ -299,19 +301,22 @@ def run_check(
         if fixing.fix(uncompared) and new_since is not None:
             # What git has said about the files is out of date.
             settings = RunSettings(context)
-            request = replace(request, revision=settings.revision, configurations=settings.configurations)
-    if new_since is not None and (request.technologies or settings.configurations.of_run().paths("technologies")):
-        request = context.with_resource(with_base_technologies(request))
-    request = complete(request, source, further, objective)
+            request = replace(request, side=Side(settings.revision), configurations=settings.configurations)
+    if new_since is None:
+        gate = None
+        request = with_sources(request, source, further, objective_for(objective, source))
+    else:
+        gate = _gate_request(request, context, settings, formats)
+        gate = choose_inputs(gate, source, further, objective)
+        request = gate.head
     if show_accepted:
         return _show_accepted(request, settings, color)
     # All other output lists or counts the older findings.
     shows_only_verdict = settings.format == "text" and not (outputs or statistics or show_unknown)
-    with progress("checking"):
-        report = (_pass_unrelated_change(request) if shows_only_verdict else None) or _run_checks(request)
-        report = _with_skipped_siblings(report, request)
+    with progress("checking"), _explaining_no_manifest():
+        report = _with_skipped_siblings(run(request), request) if gate is None else _compare(gate, shows_only_verdict)
     print_source_errors(report)
-    report = report.with_first_notes((*request.setup_notes, *map(Note, settings.left_out(report))))
+    report = report.with_first_notes((*(gate.notes if gate else ()), *map(Note, settings.left_out(report))))
     if (manual := settings.manual()) is not None:
         report = with_links(report, manual)
     options = RenderOptions(
@@ -323,7 +328,7 @@ def run_check(
         quiet=quiet,
         fail_on=settings.fail_on,
         fixable_errors=0 if fix or quiet or formats.isdisjoint(TEXT_FORMATS) else _fixable_errors(request, report),
-        value_changes=None if new_since is None else lambda: _changed_values(request, report),
+        value_changes=None if gate is None else partial(_changed_values, gate, report),
     )
     _write_reports(report, settings.format, outputs, options, color)
     if source is None:
@@ -338,17 +343,27 @@ def run_check(
     return code
 
 
+def _gate_request(
+    request: Request, context: click.Context, settings: RunSettings, formats: set[str | None]
+) -> GateRequest:
+    """Return the request with the options of `--new-since`, and with the technologies of the base."""
+    options = GateOptions(
+        allow_new_ignores=context.params["allow_new_ignores"],
+        fail_on_not_judged=settings.setting("fail-on-not-judged", "fail_on_not_judged").value,
+        shows_only_new=not context.params["show_unknown"] and _WITH_OLD_FINDINGS.isdisjoint(formats),
+        may_skip_environments=_WITH_ALL_PRODUCTIONS.isdisjoint(formats),
+    )
+    gate = GateRequest(request, options)
+    if request.technologies or settings.configurations.of_run().paths("technologies"):
+        return context.with_resource(with_base_technologies(gate))
+    return gate
+
+
 def _without_comparison(request: Request, settings: RunSettings) -> Request:
     """Return the request for only the head revision of `--new-since`."""
     if request.revision is None:
         return request
-    return replace(
-        request,
-        new_since=None,
-        revision=None,
-        configurations=settings.without_revision,
-        imports=Imports(),
-    )
+    return replace(request, side=NO_COMPARISON, configurations=settings.without_revision, imports=Imports())
 
 
 def _configured_formats(settings: RunSettings, outputs: tuple[Output, ...]) -> dict[str, str]:
@@ -358,12 +373,12 @@ def _configured_formats(settings: RunSettings, outputs: tuple[Output, ...]) -> d
     return {output.file: output.format or settings.format for output in outputs}
 
 
-def _changed_values(request: Request, report: Report) -> FlowAndCostChanges:
+def _changed_values(gate: GateRequest, report: Report) -> FlowAndCostChanges:
     assert report.since is not None
-    changes = flow_and_cost_changes(request, report.since)
-    if request.deployment_files is None or not request.touches_deployment_files:
+    changes = flow_and_cost_changes(gate.head, report.since)
+    if gate.deployment_files is None or not gate.touches_deployment_files:
         return changes
-    of_files = flow_and_cost_changes(request.deployment_files(), report.since)
+    of_files = flow_and_cost_changes(gate.deployment_files().head, report.since)
     return replace(changes, flows=(*changes.flows, *of_files.flows), costs=(*changes.costs, *of_files.costs))
 
 
@@ -375,16 +390,14 @@ def _fixable_errors(request: Request, report: Report) -> int:
     return fixable_errors(request)
 
 
-def _pass_unrelated_change(request: Request) -> Report | None:
-    """Return a passing report if the change touches none of the gate's inputs, or None."""
-    if request.revision is None:
-        return None
-    return report_of_unrelated_change(request)
+def _compare(gate: GateRequest, shows_only_verdict: bool) -> Report:
+    return (report_of_unrelated_change(gate) if shows_only_verdict else None) or run_gate(gate)
 
 
-def _run_checks(request: Request) -> Report:
+@contextmanager
+def _explaining_no_manifest() -> Iterator[None]:
     try:
-        return run(request)
+        yield
     except NoManifestError as error:
         raise without_manifest(error) from error
 
@@ -392,7 +405,7 @@ def _run_checks(request: Request) -> Report:
 def _with_skipped_siblings(report: Report, request: Request) -> Report:
     """Return the report of an audit of part of a repository, with the linked manifests that it didn't read."""
     reads_manifests = request.stand_in is None and request.stdin is None
-    if request.revision is not None or request.workspace or not reads_manifests:
+    if request.workspace or not reads_manifests:
         return report
     if all(os.path.exists(os.path.join(place, ".git")) for place in request.places):
         return report
@@ -424,8 +437,8 @@ def _show_settings_or_files(request: Request, settings: RunSettings, show_settin
 
 def _show_accepted(request: Request, settings: RunSettings, color: str) -> int:
     """Print the accepted risks, and any manifest errors or failed checks that make the list incomplete."""
-    with progress("checking"):
-        report = _run_checks(replace(request, lists_accepted=True, tries_fixes=False))
+    with progress("checking"), _explaining_no_manifest():
+        report = run(replace(request, lists_accepted=True, tries_fixes=False))
     options = options_for_terminal(color, RenderOptions(quiet=True))
     if settings.given("format") == "json":
         to_stdout(register_as_json(report), "utf-8")

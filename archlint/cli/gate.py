@@ -22,8 +22,8 @@ from archlint.files.git import HEAD, Repository
 from archlint.files.hook import PASS_BASE, base_of_gate, has_tracked_changes, is_trusted_change, may_have_no_commits
 from archlint.files.paths import relative_path
 from archlint.files.revision import Revision, only_repository_around
-lazy from archlint.engine.request import Request
 lazy from archlint.gate.configuration.base_settings import with_base_settings
+lazy from archlint.gate.request import GateRequest
 
 _FAIL_ON = "warning"
 _BLOCK = ("ALL",)
@@ -121,11 +121,12 @@ def _reject_comparison_with_itself(revision: Revision, *, is_given: bool) -> Non
     )
 
 
-def _with_defaults(request: Request, source: str | None, further: tuple[str, ...], objective: str | None) -> Request:
+def _with_defaults(
+    gate: GateRequest, source: str | None, further: tuple[str, ...], objective: str | None
+) -> GateRequest:
     """Return the request with the files that the gate reads, and the settings that a fork can't change."""
-    request = replace(request, default_fail_on=_FAIL_ON)
-    if not request.allow_new_ignores:
-        context = click.get_current_context()
-        notes = (_NO_NEW_IGNORES, *request.setup_notes)
-        request = context.with_resource(with_base_settings(replace(request, setup_notes=notes)))
-    return with_gate_inputs(request, source, further, objective or _OBJECTIVE)
+    gate = gate.with_options(default_fail_on=_FAIL_ON)
+    if not gate.options.allow_new_ignores:
+        gate = replace(gate, notes=(_NO_NEW_IGNORES, *gate.notes))
+        gate = click.get_current_context().with_resource(with_base_settings(gate))
+    return with_gate_inputs(gate, source, further, objective or _OBJECTIVE)

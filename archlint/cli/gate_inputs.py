@@ -13,53 +13,55 @@ from archlint.files.discovery import STANDARD_INPUT, Source, shown_path
 from archlint.files.paths import relative_path
 lazy from archlint.common.phrases import first_few, listed_names
 lazy from archlint.engine.findings.scope import includes_folder
-lazy from archlint.engine.request import Imports, Request
+lazy from archlint.engine.request import Imports
 lazy from archlint.engine.teams.paths import exclusions, other_paths
 lazy from archlint.engine.teams.reading import own_manifests
 lazy from archlint.files.base_manifests import read_base_manifests
 lazy from archlint.files.input_split import folder_of, split_inputs
 lazy from archlint.files.live_manifests import is_live
 lazy from archlint.gate.inputs.goals import goals_of
+lazy from archlint.gate.request import GateRequest
 lazy from archlint.knowledge.languages import is_source_code
 
 _FILES_NAMED = 3
 
 
-def with_gate_inputs(request: Request, source: str | None, further: tuple[str, ...], objective: str) -> Request:
+def with_gate_inputs(gate: GateRequest, source: str | None, further: tuple[str, ...], objective: str) -> GateRequest:
     """Return the request for all that the gate can read in its paths. `objective` is the default SLO."""
     if source is not None:
-        return _noting_other_folders(_with_files(request, source, further, objective))
-    if STANDARD_INPUT in request.paths:
-        return _only_manifests(replace(request, default_slo=objective), further)
-    return _noting_other_folders(_all_inputs(request, further, objective))
+        return _noting_other_folders(_with_files(gate, source, further, objective))
+    if STANDARD_INPUT in gate.head.paths:
+        return _only_manifests(gate.with_side(default_slo=objective), further)
+    return _noting_other_folders(_all_inputs(gate, further, objective))
 
 
-def _all_inputs(request: Request, further: tuple[str, ...], objective: str) -> Request:
-    of_manifests = replace(request, default_slo=objective)
-    base = _base_manifests(request, in_run=False)
-    in_run = base if request.workspace else _base_manifests(request, in_run=True)
+def _all_inputs(gate: GateRequest, further: tuple[str, ...], objective: str) -> GateRequest:
+    request = gate.head
+    of_manifests = gate.with_side(default_slo=objective)
+    base = _base_manifests(gate, in_run=False)
+    in_run = base if request.workspace else _base_manifests(gate, in_run=True)
     if not in_run and (above := _manifests_above(request.places, base)):
         in_run = above
-        of_manifests = replace(of_manifests, paths=(*request.places, *(manifest.name for manifest in above)))
-    without_copies, head = own_manifests(replace(of_manifests, allow_empty=True))
-    assert request.revision is not None
-    split = split_inputs(_folders(request), base, in_run, head).with_moves(request.revision)
-    of_files = replace(request, split=split, exclude=without_copies.exclude)
+        of_manifests = of_manifests.with_head(paths=(*request.places, *(manifest.name for manifest in above)))
+    without_copies, head = own_manifests(replace(of_manifests.head, allow_empty=True))
+    split = split_inputs(_folders(gate), base, in_run, head).with_moves(gate.revision)
+    of_files = gate.with_options(split=split).with_head(exclude=without_copies.exclude)
     if split.folders and not split.has_manifests:
         return _without_manifests(of_files, further, objective)
-    of_manifests = replace(of_manifests, first_manifests=_first_manifests(in_run, head))
-    if not split.folders or not request.revision.commit:  # nothing is new in a first commit
+    of_manifests = of_manifests.with_side(first_manifests=_first_manifests(in_run, head))
+    if not split.folders or not gate.revision.commit:  # nothing is new in a first commit
         return _only_manifests(of_manifests, further)
     if any(map(is_live, head)):
-        of_manifests = with_environment(of_manifests)
+        of_manifests = replace(of_manifests, head=with_environment(of_manifests.head))
     beside = partial(_beside_manifests, of_files, further, objective, base, head)
     allow_empty = request.allow_empty or not head  # the change may delete the last manifest
-    return replace(of_manifests, allow_empty=allow_empty, split=split, deployment_files=cache(beside))
+    of_manifests = of_manifests.with_head(allow_empty=allow_empty).with_options(split=split)
+    return replace(of_manifests, deployment_files=cache(beside))
 
 
-def _only_manifests(request: Request, further: tuple[str, ...]) -> Request:
+def _only_manifests(gate: GateRequest, further: tuple[str, ...]) -> GateRequest:
     """Return the request. Raises UsageError for an option that only applies to deployment files on their own."""
-    return with_sources(request, None, further, objective_for(None, None))
+    return replace(gate, head=with_sources(gate.head, None, further, objective_for(None, None)))
 
 
 def _first_manifests(base: Sequence[Source], head: Sequence[Source]) -> tuple[str, ...]:
@@ -69,20 +71,19 @@ def _first_manifests(base: Sequence[Source], head: Sequence[Source]) -> tuple[st
     return tuple(sorted(new - old)) if old <= new else ()
 
 
-def _folders(request: Request) -> list[str]:
+def _folders(gate: GateRequest) -> list[str]:
     """Return the folders to search for deployment files. A path to a file only names a manifest."""
-    assert request.revision is not None
-    if request.workspace:
-        return [str(request.revision.repository.root)]
-    return [place for place in request.places if os.path.isdir(place)]
+    if gate.head.workspace:
+        return [str(gate.revision.repository.root)]
+    return [place for place in gate.head.places if os.path.isdir(place)]
 
 
-def _base_manifests(request: Request, *, in_run: bool) -> Sequence[Source]:
+def _base_manifests(gate: GateRequest, *, in_run: bool) -> Sequence[Source]:
     """Return the team's manifests in the base commit: all, or with `in_run` those in the run's paths."""
-    assert request.revision is not None
+    request = gate.head
     # The copies of other teams' manifests don't count. Which those are, the change must not decide.
-    copies = exclusions(other_paths(replace(request, may_choose_inputs=False), ()), request)
-    return read_base_manifests(request.revision, request.places, (*copies, *request.exclude), (), in_run)
+    copies = exclusions(other_paths(request.with_side(may_choose_inputs=False), ()), request)
+    return read_base_manifests(gate.revision, request.places, (*copies, *request.exclude), (), in_run)
 
 
 def _manifests_above(places: Sequence[str], manifests: Sequence[Source]) -> list[Source]:
@@ -93,54 +94,50 @@ def _manifests_above(places: Sequence[str], manifests: Sequence[Source]) -> list
     return [manifest for manifest in manifests if folder_of(manifest) == nearest]
 
 
-def _of_files(request: Request, further: tuple[str, ...], objective: str) -> Request:
-    assert request.split is not None
-    folders = tuple(dict.fromkeys(map(relative_path, request.split.folders)))
-    request = replace(request, paths=folders, workspace=False, other_paths=(), imports=Imports())
-    return _with_files(request, "auto", further, objective)
+def _of_files(gate: GateRequest, further: tuple[str, ...], objective: str) -> GateRequest:
+    assert gate.options.split is not None
+    folders = tuple(dict.fromkeys(map(relative_path, gate.options.split.folders)))
+    gate = gate.with_head(paths=folders, workspace=False, other_paths=(), imports=Imports())
+    return _with_files(gate, "auto", further, objective)
 
 
-def _with_files(request: Request, source: str, further: tuple[str, ...], objective: str) -> Request:
+def _with_files(gate: GateRequest, source: str, further: tuple[str, ...], objective: str) -> GateRequest:
     """Return the request for deployment files. A subfolder's `env` and `roles` aren't meant for the repository."""
-    assert request.revision is not None
-    root = str(request.revision.repository.root)
-    is_repository = request.paths == (relative_path(root),)
-    return with_sources(request, source, further, objective, configured_in=root if is_repository else None)
+    root = str(gate.revision.repository.root)
+    is_repository = gate.head.paths == (relative_path(root),)
+    head = with_sources(gate.head, source, further, objective, configured_in=root if is_repository else None)
+    return replace(gate, head=head)
 
 
-def _without_manifests(request: Request, further: tuple[str, ...], objective: str) -> Request:
+def _without_manifests(gate: GateRequest, further: tuple[str, ...], objective: str) -> GateRequest:
     """Return the request for the deployment files and the code. It is an error if there is neither."""
-    revision = request.revision
-    assert revision is not None
-    assert request.split is not None
+    revision = gate.revision
+    assert gate.options.split is not None
     has_code = any(map(is_source_code, (*revision.paths, *revision.changed)))
+    gate = gate.with_options(split=replace(gate.options.split, has_code=has_code))
+    gate = gate.with_head(allow_empty=gate.head.allow_empty or has_code)
     note = Note(f"{revision.revision} has no manifest here, so the gate assumes an SLO of {objective}", kind=SETUP)
-    request = replace(
-        request,
-        split=replace(request.split, has_code=has_code),
-        allow_empty=request.allow_empty or has_code,
-        setup_notes=(note, *request.setup_notes),
-    )
-    return _of_files(request, further, objective)
+    return _of_files(replace(gate, notes=(note, *gate.notes)), further, objective)
 
 
 def _beside_manifests(
-    request: Request, further: tuple[str, ...], objective: str, base: Sequence[Source], head: Sequence[Source]
-) -> Request:
+    gate: GateRequest, further: tuple[str, ...], objective: str, base: Sequence[Source], head: Sequence[Source]
+) -> GateRequest:
     """Return the request for the deployment files, with the SLOs and tiers of the manifests above them."""
     # `--set` and `--scale-load` name the manifests' values.
-    request = _of_files(replace(request, allow_empty=True, overrides=(), scale_load=None), further, objective)
-    assert request.from_files is not None
-    choice = replace(request.from_files.choice, goals=goals_of(base, head if request.allow_new_ignores else ()))
-    return replace(request, from_files=replace(request.from_files, choice=choice))
+    gate = _of_files(gate.with_head(allow_empty=True, overrides=(), scale_load=None), further, objective)
+    files = gate.head.from_files
+    assert files is not None
+    choice = replace(files.choice, goals=goals_of(base, head if gate.options.allow_new_ignores else ()))
+    return gate.with_head(from_files=replace(files, choice=choice))
 
 
-def _noting_other_folders(request: Request) -> Request:
+def _noting_other_folders(gate: GateRequest) -> GateRequest:
     """Return the request with a note on the changed files that its paths leave out."""
-    assert request.revision is not None
-    changed = request.revision.changed if request.paths and not request.workspace else ()
+    request = gate.head
+    changed = gate.revision.changed if request.paths and not request.workspace else ()
     outside = [shown_path(path) for path in changed if not includes_folder(request.folders, path)]
     if not outside:
-        return request
+        return gate
     text = f"the verdict is only about {listed_names(request.paths)}, not {first_few(outside, _FILES_NAMED)}"
-    return replace(request, setup_notes=(*request.setup_notes, Note(text, kind=SETUP)))
+    return gate.with_notes([Note(text, kind=SETUP)])

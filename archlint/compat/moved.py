@@ -321,7 +321,7 @@ MOVED: dict[str, str] = {
     "archlint.engine.comparing.accounting.switched_off": "archlint.gate.configuration.disabled_checks",
     "archlint.engine.comparing.deciding.acceptances": "archlint.gate.suppression.existing_suppressions",
     "archlint.engine.comparing.edits.judging": "archlint.gate.diff.classification",
-    "archlint.engine.comparing.gate": "archlint.gate.run",
+    "archlint.engine.comparing.gate": "archlint.gate.comparison",
     "archlint.engine.comparing.productions.judging": "archlint.gate.environments.comparison",
     "archlint.engine.judging": "archlint.engine.system_checks",
     "archlint.engine.live.ignoring": "archlint.engine.live.ignore_comments",

@@ -10,9 +10,9 @@ from archlint.common.records import dataclass, field, replace
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.linting import check_linked, load_catalogue
 from archlint.engine.registration import load_registry
-from archlint.engine.request import settings_finder
+from archlint.engine.request import Request, settings_finder
 from archlint.engine.running.profiles import is_beyond_sources
-from archlint.engine.session import Request, run
+from archlint.engine.session import run
 from archlint.engine.suppression.admission import admit_all
 from archlint.engine.trials import link_files
 from archlint.manifest.field_paths import FieldPathError, parse_route, split_route

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterator, Sequence
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from functools import cache, partial
+from typing import NamedTuple
 
 from archlint.analysis.analyses import Analyses
 from archlint.common.notes import Note
@@ -30,6 +31,7 @@ from archlint.manifest.field_paths import first_key
 from archlint.manifest.models import SECTIONS
 from archlint.plugin import Trait
 from archlint.system.elements import Element, System
+lazy from archlint.engine.live.joining import JoinedManifest
 lazy from archlint.engine.live.stages import LiveSystem
 lazy from archlint.engine.questions.gaps import GapFinder, Gaps
 lazy from archlint.engine.questions.guesses import question_on_guess
@@ -47,6 +49,19 @@ lazy from archlint.manifest.text.reader import Document
 lazy from archlint.manifest.unread_parts import notes_on_unread_parts
 
 _TAIL_LENGTH = 2_000
+
+
+class CheckedRevision(NamedTuple):
+    """A report as the checks left it, with its input. `linked` is None if the systems were checked in parts."""
+
+    report: Report
+    sources: Sequence[Source]
+    request: Request
+    linked: LinkedManifests | None
+
+    @property
+    def drafts(self) -> Mapping[str, JoinedManifest]:
+        return {} if self.linked is None else self.linked.drafts.of
 
 
 def load_and_link(sources: Sequence[Source], request: Request, registry: Registry) -> LinkedManifests:

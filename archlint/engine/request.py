@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import datetime
 import os
-from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
 from archlint.common.records import dataclass, field, replace
 from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystems
@@ -13,12 +13,10 @@ from archlint.engine.registry.selection import Layer, split_selectors, validate_
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
 from archlint.files.discovery import STANDARD_INPUT, Source, searched_paths
 from archlint.files.tree import DISK, Tree
-lazy from archlint.common.notes import Note
 lazy from archlint.engine.configuration.search import Configurations
 lazy from archlint.engine.configuration.settings import CommandLine, SettingsFinder, verify, verify_required_plugins
 lazy from archlint.engine.registry.registry import Registry
 lazy from archlint.files.gitignore import Rules
-lazy from archlint.files.input_split import InputSplit
 lazy from archlint.files.inventory import ProductionPair
 lazy from archlint.files.revision import Revision
 lazy from archlint.importers.importing import Imported, SourceRequest
@@ -52,13 +50,49 @@ class Imports:
 
 
 @dataclass(frozen=True, slots=True)
+class Side:
+    """How to read one revision of a comparison, so that its report is comparable with the other's."""
+
+    revision: Revision | None = None
+    """The base revision, on both sides. The request's `configurations` are read from it."""
+    may_choose_inputs: bool = True
+    """Whether a change may add paths to `others`, or take files out of the check. `gate` doesn't let a fork."""
+    productions: tuple[ProductionPair, ...] = ()
+    """The environments to read in place of the default one."""
+    entries: tuple[tuple[str, tuple[str, ...]], ...] = ()
+    """By the name of a manifest, the components at which its drafted flows start, in place of the draft's choice."""
+    unapplied: tuple[str, ...] = ()
+    """The paths that a root applies only in the other revision."""
+    default_slo: str | None = None
+    """As in `Document`."""
+    first_manifests: tuple[str, ...] = ()
+    """The manifests that a change adds. They describe what already runs, so a default must not make that a new risk."""
+    origin_overrides: tuple[OriginOverride, ...] = ()
+    """As in `Document`, for all manifests."""
+    before: Tree | None = None
+    """The files that the checks of changes compare the request's `tree` with."""
+    drafts_before: tuple[tuple[str, object], ...] = ()
+    """The `JoinedManifest` of each manifest in `before`, by name. It shows where declared traffic went then."""
+
+    def default_slo_of(self, manifest: str) -> str | None:
+        return None if manifest in self.first_manifests else self.default_slo
+
+    def applied_to(self, document: Document) -> Document:
+        """Return the document with the default SLO and the origins that this side checks it with."""
+        overrides = tuple(override for override in self.origin_overrides if override.file == document.name)
+        return replace(document, default_slo=self.default_slo_of(document.name), origin_overrides=overrides)
+
+
+NO_COMPARISON = Side()
+
+
+@dataclass(frozen=True, slots=True)
 class Request:
-    """The input and the options of a run.
+    """The input and the options for checking one revision.
 
     `today` is the date that ages and horizons count from. `baseline` is a file, `technologies` are folders, and
-    `prices` are files. `new_since` names a git revision; `revision` is that revision once it is read, and
-    `configurations` are then read from it. If `configurations` is None, no manifest has a configuration. If `profile`
-    is None, the configuration of each manifest decides.
+    `prices` are files. If `configurations` is None, no manifest has a configuration. If `profile` is None, the
+    configuration of each manifest decides.
     `exclude` has the patterns that a search leaves out; with `force_exclude` they also apply to named files. Manifests
     and deployment files are read from `tree`. With `from_files`, `stand_in` replaces all manifests. `unsaved` are the
     texts of an editor: each replaces its file, or is read in addition. `environment` is the one that all live manifests
@@ -74,8 +108,6 @@ class Request:
     ignore: tuple[str, ...] = ()
     block: tuple[str, ...] = ()
     """The selectors of the checks whose findings can fail the run. Empty means all."""
-    default_fail_on: str = "error"
-    """What the command uses if no configuration sets it. A changed configuration is compared with it."""
     profile: str | None = None
     overrides: tuple[str, ...] = ()
     scale_load: str | None = None
@@ -86,12 +118,6 @@ class Request:
     baseline: str | None = None
     takes_project_baselines: bool = False
     """Whether each manifest also gets the baseline that its own configuration names, as in an editor."""
-    new_since: str | None = None
-    revision: Revision | None = None
-    allow_new_ignores: bool = False
-    may_choose_inputs: bool = True
-    """Whether a change may add paths to `others`, or take files out of the check. `gate` doesn't let a fork."""
-    fail_on_not_judged: bool = False
     rules: tuple[str, ...] = ()
     check_timeout: float = CHECK_TIMEOUT
     configurations: Configurations | None = None
@@ -100,8 +126,6 @@ class Request:
     overrides_exclude: bool = False
     """Whether the command line keeps the configuration's `exclude` from applying."""
     technologies: tuple[Path, ...] = ()
-    added_technologies: tuple[str, ...] = ()
-    """The slugs of the technologies that only the head of a comparison defines."""
     prices: tuple[Path, ...] = ()
     other_paths: tuple[str, ...] = ()
     """The paths of `--others`. If there are none, the configurations name them."""
@@ -110,42 +134,18 @@ class Request:
     from_files: FromFiles | None = None
     environment: str | None = None
     imports: Imports = field(default_factory=Imports, compare=False)
-    productions: tuple[ProductionPair, ...] = ()
-    entries: tuple[tuple[str, tuple[str, ...]], ...] = ()
-    """By the name of a manifest, the components at which its drafted flows start, in place of the draft's choice."""
-    unapplied: tuple[str, ...] = ()
-    """The paths that a root applies only in the other revision of a comparison."""
     stand_in: Source | None = None
-    split: InputSplit | None = None
-    """In `gate`: which files the comparison with `stand_in` answers for. That of the manifests has the others."""
-    deployment_files: Callable[[], Request] | None = None
-    """In `gate`: returns the request with `stand_in` that runs beside this one. One report has the results of both."""
-    default_slo: str | None = None
-    """As in `Document`."""
-    first_manifests: tuple[str, ...] = ()
-    """The manifests that a change adds. They describe what already runs, so a default must not make that a new risk."""
-    origin_overrides: tuple[OriginOverride, ...] = ()
-    """As in `Document`, for all manifests."""
     tree: Tree = DISK
-    before: Tree | None = None
-    """The files that the checks of changes compare `tree` with."""
-    drafts_before: tuple[tuple[str, object], ...] = ()
-    """The `JoinedManifest` of each manifest in `before`, by name. It shows where declared traffic went then."""
+    side: Side = NO_COMPARISON
     unsaved: tuple[Source, ...] = ()
     tries_fixes: bool = False
     """Whether to try the values that remedies name, for a report that shows them."""
     lists_accepted: bool = False
     """Whether the report must have all accepted risks, as for an export."""
     audits_origins: bool = False
-    """Whether a run without `new_since` lists stale citations."""
+    """Whether an audit lists stale citations."""
     cache: bool = False
-    shows_only_new: bool = False
-    """Whether the output omits the old findings and the questions. They may then come from an earlier day."""
-    spares_productions: bool = False
-    """Whether the gate may skip the draft of a production whose objects stay the same, or are those of another."""
     cores: int | None = 1
-    setup_notes: tuple[Note, ...] = ()
-    """What the command has decided for the user. It adds these to the report."""
 
     @property
     def places(self) -> list[str]:
@@ -162,23 +162,18 @@ class Request:
         """Return whether `--set` or `--scale-load` overrides manifest values."""
         return bool(self.overrides) or self.scale_load is not None
 
-    def default_slo_of(self, manifest: str) -> str | None:
-        return None if manifest in self.first_manifests else self.default_slo
-
-    def with_gate_settings(self, document: Document) -> Document:
-        """Return the document with the default SLO and the origins that the gate checks it with."""
-        overrides = tuple(override for override in self.origin_overrides if override.file == document.name)
-        return replace(document, default_slo=self.default_slo_of(document.name), origin_overrides=overrides)
-
     @property
-    def touches_deployment_files(self) -> bool:
-        """Return whether the change may affect the deployment files that `gate` compares on their own."""
-        return self.split is not None and self.revision is not None and self.split.is_touched(self.revision)
+    def revision(self) -> Revision | None:
+        """Return the base revision of the comparison, or None in an audit."""
+        return self.side.revision
 
     @property
     def is_base(self) -> bool:
         """Return whether the request reads the base revision of a comparison."""
-        return self.revision is not None and self.tree is self.revision.tree
+        return self.side.revision is not None and self.tree is self.side.revision.tree
+
+    def with_side(self, **changes: Any) -> Request:
+        return replace(self, side=replace(self.side, **changes))
 
 
 def with_files(request: Request, files: FromFiles) -> Request:

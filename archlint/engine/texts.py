@@ -148,7 +148,7 @@ def _load_source(source: Source, request: Request, drafts: Drafts, overrides: Ov
     """Parse and validate one manifest. Join a live manifest with its files, and add the draft to `drafts`."""
     if source.is_other and overrides is None:
         return load_copy(source)
-    document = request.with_gate_settings(read_document(source))
+    document = request.side.applied_to(read_document(source))
     if not reads_files(document.data):
         loaded = load_document(document, overrides)
         return _with_live_answers_tried(loaded, request) if loaded.pasted else loaded

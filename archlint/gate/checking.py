@@ -6,8 +6,11 @@ from collections.abc import Callable, Sequence
 from functools import partial
 
 from archlint.common.records import replace
+from archlint.engine.session import check_revision
 from archlint.engine.suppression.admission import Admission, Admits, admit_all
 from archlint.files.discovery import Source
+from archlint.files.live_manifests import is_live
+from archlint.gate.changed_code import changes_code
 from archlint.gate.diff.classified_edits import ClassifiedEdits
 from archlint.gate.matching.pairing import ElementPairing
 from archlint.gate.revision_pair import EditedCopies, RevisionPair
@@ -16,14 +19,32 @@ from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.gate.snapshots.rewriting import Rewrite, rewritten_sources
 from archlint.manifest.text.decoding import decode
 lazy from archlint.engine.request import Request
-lazy from archlint.files.revision import Difference
-lazy from archlint.gate.context import GateContext, SnapshotInput
+lazy from archlint.files.revision import Difference, Revision
+lazy from archlint.gate.context import GateContext
 lazy from archlint.gate.diff.edited_origins import origin_overrides
+lazy from archlint.gate.sides import SnapshotInput
 lazy from archlint.gate.snapshots.added_loads import JoinedSystems, may_be_measured
+lazy from archlint.gate.snapshots.cached_snapshots import CachedSnapshots
 lazy from archlint.gate.snapshots.unapplied import unapplied_paths
 lazy from archlint.manifest.text.reader import OriginOverride
 
 SnapshotChecker = Callable[[Sequence[Source], "Request", Admits], RevisionSnapshot]
+
+
+def snapshot_checker(context: GateContext[Revision]) -> SnapshotChecker:
+    """Return the function that has the engine check one revision. For live manifests it uses the cache, if allowed."""
+    request = context.request
+    sources = context.sources
+    # If the change edits code that a manifest cites, trials of those edits would wrongly get the cached report.
+    if request.cache and any(map(is_live, sources)) and not changes_code(context.revision, sources, request):
+        return CachedSnapshots(context)
+    return partial(check_uncached, context)
+
+
+def check_uncached(
+    context: GateContext[Difference], sources: Sequence[Source], request: Request, admits: Admits
+) -> RevisionSnapshot:
+    return RevisionSnapshot.of(check_revision(sources, request, admits, context.settings_of, context.registry))
 
 
 def check_revisions(
@@ -33,8 +54,8 @@ def check_revisions(
     base_request, base_sources = base_input
     head_request = context.request
     head_sources = context.sources
-    trial_request = replace(head_request, before=None, allow_empty=True)
-    admission = Admission(head_request.allow_new_ignores)
+    trial_request = replace(head_request.with_side(before=None), allow_empty=True)
+    admission = Admission(context.options.allow_new_ignores)
     manifests = ManifestChanges(base_sources, head_sources)
 
     def check_copy(sources: Sequence[Source] | None, request: Request) -> RevisionSnapshot | None:
@@ -58,25 +79,25 @@ def check_revisions(
         return _check_with_added_loads((trial_request, sources), joined, check_snapshot, admit_all)
 
     # 3. Check the head, and pair its elements with those of the base.
-    head_request = replace(head_request, drafts_before=tuple(base.drafts.items()))
+    head_request = head_request.with_side(drafts_before=tuple(base.drafts.items()))
     head = _check_with_added_loads((head_request, head_sources), joined, check_snapshot, admission.classify)
     # A path that only one revision's roots apply must not count as a root of its own in the other, so start again.
     if _may_apply_other_paths(base, head):
         in_base, in_head = unapplied_paths(base, head)
         if in_base or in_head:
-            context = context.with_input(replace(context.request, unapplied=in_head), head_sources)
-            return check_revisions(context, (replace(base_request, unapplied=in_base), base_sources), check_snapshot)
+            context = context.with_input(context.request.with_side(unapplied=in_head), head_sources)
+            return check_revisions(context, (base_request.with_side(unapplied=in_base), base_sources), check_snapshot)
     pairing = ElementPairing(base, head)
-    edits = ClassifiedEdits(pairing, is_primary=context.is_primary)
+    edits = ClassifiedEdits(pairing, context.options, is_primary=context.is_primary)
     # An ignore that seemed new may only have moved with its subject, and a new origin may have lowered a finding.
     has_moved_ignores = admission.follow(pairing.moved)
     if overrides := _origin_overrides(edits):
-        head_request = replace(head_request, origin_overrides=overrides)
-        trial_request = replace(trial_request, origin_overrides=overrides)
+        head_request = head_request.with_side(origin_overrides=overrides)
+        trial_request = trial_request.with_side(origin_overrides=overrides)
         joined = _joined_systems(load_base, (head_request, head_sources))
     if has_moved_ignores or overrides:
         head = _check_with_added_loads((head_request, list(head_sources)), joined, check_snapshot, admission.classify)
-        edits = ClassifiedEdits(ElementPairing(base, head), is_primary=context.is_primary)
+        edits = ClassifiedEdits(ElementPairing(base, head), context.options, is_primary=context.is_primary)
 
     # 4. The head shows which components and links are really new, so remove those from the documented base.
     added_components = documented_base.orphans - base.orphans - head.orphans
@@ -94,10 +115,10 @@ def check_revisions(
     # 6. Check the copies that show whether a finding depends on guessed entry points or on removed values.
     base_with_new_entries = None
     if entries := _guessed_entries(documented_base, head):
-        base_with_new_entries = check_copy(documented_base.sources, replace(base_request, entries=entries))
+        base_with_new_entries = check_copy(documented_base.sources, base_request.with_side(entries=entries))
     with_base_demands = manifests.head_with_base_demands(head_request.tree, base.drafts)
     # No edit of a manifest can take the default SLO away, so a finding that needs it is never hidden.
-    head_with_base_demands = check_copy(with_base_demands, replace(trial_request, default_slo=None))
+    head_with_base_demands = check_copy(with_base_demands, trial_request.with_side(default_slo=None))
     head_with_base_values = check_head_with(edits.base_values())
     copies = EditedCopies(base_with_new_entries, head_with_base_demands, head_with_base_values)
     check_base_with = partial(_check_base_with, documented_base, load_base, check_snapshot)
@@ -106,7 +127,7 @@ def check_revisions(
 
 def _may_apply_other_paths(base: RevisionSnapshot, head: RevisionSnapshot) -> bool:
     """Return whether the Kubernetes roots of the revisions differ, and no earlier check has accounted for that."""
-    is_repeated = base.request.unapplied or head.request.unapplied
+    is_repeated = base.request.side.unapplied or head.request.side.unapplied
     return not is_repeated and base.applied_roots != head.applied_roots
 
 

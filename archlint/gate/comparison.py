@@ -1,115 +1,196 @@
-"""The first stage for one environment: checks both revisions, and adds the findings on the change itself."""
+"""The stages of one comparison. With only plain manifests, it imports no code for deployment files."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Iterator, Sequence
+from functools import partial
 from typing import NamedTuple
 
-from archlint.engine.changed_code import changes_code
-from archlint.files.discovery import Source, may_cite_code
-from archlint.gate.change_checks.hidden_findings import hidden_risks
-from archlint.gate.change_checks.repeated_findings import without_repeated_findings
-from archlint.gate.change_checks.runs import with_runs
-from archlint.gate.checking import SnapshotChecker, check_revisions
-from archlint.gate.deciding.new_findings import NewFindings
-from archlint.plugin import Trait
-lazy from archlint.engine.findings.code_notes import CodeNote
-lazy from archlint.engine.findings.results import Caution, FileVerdict, Report, ReportedFinding
-lazy from archlint.files.revision import Difference
-lazy from archlint.gate.cautions.blocking import replaced_stores, without_advised_claims
-lazy from archlint.gate.change_checks.advised_weakenings import without_advised_weakenings
-lazy from archlint.gate.change_checks.dropped_inputs import dropped_inputs
-lazy from archlint.gate.change_checks.lost_consumers import lost_consumers
-lazy from archlint.gate.change_checks.lost_publishers import lost_publishers
-lazy from archlint.gate.change_checks.manifest_findings import ManifestFindings
-lazy from archlint.gate.change_checks.stopped_services import stopped_services
-lazy from archlint.gate.code.review import review_code
-lazy from archlint.gate.context import GateContext, SnapshotInput
-lazy from archlint.gate.revision_pair import RevisionPair
-lazy from archlint.gate.suppression.existing_suppressions import with_existing_suppressions
-lazy from archlint.gate.suppression.one_edit import with_joined_findings
+from archlint.common.notes import Note
+from archlint.common.phrases import listed_names
+from archlint.common.records import replace
+from archlint.engine.findings.results import FileVerdict, Report
+from archlint.engine.finishing import with_any_accepted_risks
+from archlint.engine.fixes.stage import try_advised_values
+from archlint.engine.suppression.admission import admit_all
+from archlint.engine.teams.coverage import with_others_named
+from archlint.files.live_manifests import is_live
+from archlint.files.log import stage
+from archlint.gate.checking import snapshot_checker
+from archlint.gate.context import GateContext
+from archlint.gate.environment import compare_environment
+from archlint.gate.file_coverage.coverage import FileCoverage
+from archlint.gate.file_coverage.notes import changed_policy, gate_notes, notes_on, notes_on_default_slo
+from archlint.gate.file_coverage.unchecked_files import verdicts_on_unread_files, verdicts_without_base
+from archlint.gate.result import ComparedEnvironments, EnvironmentResult, GateResult
+from archlint.gate.sides import input_for_base
+from archlint.gate.snapshots.base_errors import with_base_errors_corrected
+lazy from archlint.engine.reporting.advice import with_unselected_as_advice
+lazy from archlint.engine.request import Request
+lazy from archlint.engine.suppression.baseline import Baseline
+lazy from archlint.files.discovery import Source
+lazy from archlint.files.revision import Revision
+lazy from archlint.gate.configuration.configuration_changes import configuration_change
+lazy from archlint.gate.environments.comparison import compare_environments
+lazy from archlint.gate.environments.merging import merge
+lazy from archlint.gate.file_coverage.base_files import verdicts_on_orphans, verdicts_with_base_files
+lazy from archlint.gate.file_coverage.broken_manifests import (
+    broken_manifests,
+    unchecked_citations,
+    without_broken_manifests,
+)
+lazy from archlint.gate.file_coverage.deployment_files import with_deployment_files
+lazy from archlint.gate.file_coverage.steps import with_steps
+lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
+lazy from archlint.gate.suppression.suggested_ignores import with_hints
 
 
-class HeadFindings(NamedTuple):
-    """All findings on the head and on the change. `report` doesn't yet suppress those that aren't new."""
-
-    report: Report
-    new_findings: NewFindings
-    code_notes: tuple[CodeNote, ...] = ()
-    unchecked_code: tuple[FileVerdict, ...] = ()
-    cautions: tuple[Caution, ...] = ()
-    """The weakenings that a fix asked for."""
-
-
-def compare(
-    context: GateContext[Difference], base_input: SnapshotInput, check_snapshot: SnapshotChecker
-) -> HeadFindings:
-    """Check both revisions, match their findings, and add the findings on the change itself.
-
-    A merge repeats this for each parent, and the fixtures of checks need nothing more.
-    """
-    change = check_revisions(context, base_input, check_snapshot)
-    new_findings = NewFindings(change)
-    report = _with_change_checks(change.head.report, new_findings)
-    cautions: tuple[Caution, ...] = ()
-    if any(Trait.WEAKENING in finding.traits for finding in report.findings):
-        report, cautions = without_advised_weakenings(report, change)
-    code_notes: tuple[CodeNote, ...] = ()
-    unchecked_code: tuple[FileVerdict, ...] = ()
-    if _needs_code_review(context, base_input[1]):
-        review = review_code(new_findings, report)
-        report = with_runs(report, review.runs)
-        code_notes = review.notes
-        unchecked_code = review.unchecked_files
-    if any(map(_involves_suppression, report.with_subsumed)):
-        report = with_existing_suppressions(report, new_findings)
-    report = without_repeated_findings(report, new_findings)  # only now are all new findings known
-    if change.head.drafts:
-        report = with_joined_findings(report, new_findings)
-    return HeadFindings(report, new_findings, code_notes, unchecked_code, cautions)
+def compare_revisions(context: GateContext[Revision]) -> GateResult:
+    """Compare the head with the base in all environments, and return a result in which only new findings count."""
+    sources = context.sources  # stage 1 leaves out the broken ones
+    # 1. Compare the environment that an audit reads. `environment.py` has the stages of each comparison.
+    context, default, set_aside, corrections = _compare_default(context)
+    # 2. Compare the other environments that the change touches, and merge the results.
+    # 3. Give each changed deployment file a verdict.
+    if context.revision.commit and any(map(is_live, (*default.base.sources, *context.sources))):
+        environments = compare_environments(default, context, _compare_and_try_fixes, _baselined(context.baselines))
+        result = with_deployment_files(merge(environments, context.sources), environments, context)
+        set_aside += tuple(_verdicts_with_base_files(environments, context))
+    else:
+        environments = ComparedEnvironments(default, default, results=(default,), unchecked=default.unchecked)
+        result = GateResult(default.report, default.summary, verdicts_without_base(default.report, context))
+    # 4. Add the files that no system reads, and those whose edits were not followed to the end or raise questions.
+    coverage = FileCoverage(result.files)
+    coverage = coverage.add_if_absent(verdicts_on_unread_files(default, context, coverage.files))
+    coverage = coverage.override((*environments.unchecked, *set_aside)).override(environments.primary.unanswered)
+    result = result._replace(files=coverage.verdicts, report=result.report.with_notes(notes_on(coverage.verdicts)))
+    # 5. Say how the change alters the way in which it and later changes are checked.
+    result = _with_configuration_changes(result, default, context)
+    # 6. Name the other teams' systems that were read, and those that the change needs but that couldn't be.
+    result = _with_other_systems(result, default, context.request)
+    # 7. Add the step that ends "Incomplete". One `exclude` line covers all files, so this needs every verdict.
+    if any(verdict.status == "not-judged" for verdict in result.files):
+        result = result._replace(files=with_steps(result.files, context))
+    # 8. Decide which findings can block, and suggest the ignores that they need.
+    report = _with_advice(result.report.with_first_notes((*notes_on_default_slo(default), *corrections)), context)
+    return result._replace(report=with_any_accepted_risks(report, sources, context.request, linked=None))
 
 
-def _involves_suppression(finding: ReportedFinding) -> bool:
-    return bool(finding.suppressed or finding.suppressed_if_shown) or Trait.UNUSED_ACCEPTANCE in finding.traits
-
-
-def _with_change_checks(report: Report, new_findings: NewFindings) -> Report:
-    """Return the head's report with the findings that need both reports, except those on code."""
-    change = new_findings.change
-    report = with_runs(report, hidden_risks(change))
-    if _may_drop_inputs(change):
-        report = with_runs(report, dropped_inputs(change))
-    if any(edit.effect for edit in change.edits.declared):
-        report = with_runs(report, ManifestFindings(new_findings).runs())
-    if change.edits.declared or any(Trait.REJECTED_UPDATE in finding.traits for finding in report.findings):
-        report = with_runs(without_advised_claims(report, change), replaced_stores(new_findings))
-    if change.edits.may_end_a_consume:
-        report = with_runs(report, lost_consumers(change, report.findings))
-    if change.edits.pairs_with_stopped_service:
-        report = with_runs(report, stopped_services(change))
-    if change.joined is not None:
-        report = with_runs(report, lost_publishers(change, change.joined))
+def _with_advice(report: Report, context: GateContext[Revision]) -> Report:
+    """Return the report in which findings outside `--block` are advice, and the others name their ignores."""
+    if selectors := context.request.block:
+        report = with_unselected_as_advice(report, selectors, context.registry)
+    if report.summary.error or report.summary.warning:
+        return with_hints(report)  # only now is it known which findings name which others
     return report
 
 
-def _may_drop_inputs(change: RevisionPair) -> bool:
-    """Return whether the change edits a manifest, and is from a fork or has deployment files to lose."""
-    context = change.context
-    if not context.is_primary or (context.request.may_choose_inputs and not change.base.drafts):
-        return False
-    return context.request.stand_in is None and any(source.name in context.changed for source in change.base.sources)
+class _DefaultComparison(NamedTuple):
+    """The result for the default environment, and what had to be left out or corrected to get it."""
+
+    context: GateContext[Revision]
+    result: EnvironmentResult
+    unchecked: tuple[FileVerdict, ...]
+    corrections: list[Note]
 
 
-def _needs_code_review(context: GateContext[Difference], base_sources: Sequence[Source]) -> bool:
-    """Return whether the change edits a manifest that cites code, edits that code, or adds a retried write."""
+def _compare_default(context: GateContext[Revision]) -> _DefaultComparison:
+    """Compare again without the manifests that are broken in both revisions, or with a corrected base manifest."""
+    unchecked: list[FileVerdict] = []
+    corrections: list[Note] = []
+    while True:
+        default_context = context.for_environments((), context.sources)
+        result = _compare(default_context)
+        # A run with a single manifest just fails on its errors.
+        if len(context.sources) > 1 and context.request.stand_in is None:
+            broken = broken_manifests(result, context)
+            unchecked += unchecked_citations(broken, context)
+            if readable := without_broken_manifests(broken, context):
+                context = context.with_input(*readable)
+                continue
+        check_base = partial(_check_base, default_context)
+        corrected = with_base_errors_corrected(result.base, result.head, context.revision, context.request, check_base)
+        if corrected is None:
+            result = _with_tried_fixes(result, default_context)
+            return _DefaultComparison(context, result, tuple(unchecked), corrections)
+        revision, notes = corrected
+        context = context.with_base(revision)
+        corrections += notes
+
+
+def _verdicts_with_base_files(
+    environments: ComparedEnvironments, context: GateContext[Revision]
+) -> Iterator[FileVerdict]:
+    """Yield what the choice of files may hide, in each environment for which the change alters that choice."""
+    comparisons = [((), environments.default), *(((pair,), result) for pair, result in environments.additional)]
+    for pairs, result in comparisons:
+        base = result.base.inventory
+        head = result.head.inventory
+        if not {*head.inputs, *head.of("deploys")} <= {*base.inputs, *base.of("deploys")}:
+            sources = [source for source in context.sources if all(source.name in pair.manifests for pair in pairs)]
+            own_context = context.for_environments(pairs, sources)
+            yield from verdicts_on_orphans(result, own_context)
+            yield from verdicts_with_base_files(result, own_context, _compare)
+
+
+def _check_base(context: GateContext[Revision], manifests: Sequence[Source]) -> RevisionSnapshot:
+    base_request, _ = input_for_base(context.revision, context.sources, context.request)
+    return snapshot_checker(context)(manifests, base_request, admit_all)
+
+
+def _compare(context: GateContext[Revision]) -> EnvironmentResult:
+    baselines = context.baselines
     if not context.is_primary:
-        return False  # all environments run the same code
-    request = context.request
-    if request.stand_in and request.split and request.split.has_manifests:
-        return False  # the comparison of the manifests reviews it
-    revision = context.revision
-    # The base also has manifests outside this run. Those still exist, so they don't count as deleted.
-    names = {source.name for source in context.sources}
-    replaced = [source for source in base_sources if source.name in names or not revision.now.has(source.name)]
-    edited = set(replaced).symmetric_difference(context.sources) if revision.changed else ()
-    return any(map(may_cite_code, edited)) or changes_code(revision, context.sources, context.request)
+        # An entry that names no environment is for the primary one.
+        baselines = [baseline.with_known_places() for baseline in baselines]
+    with stage("compare (with both revisions)"):
+        return compare_environment(context, snapshot_checker(context), baselines)
+
+
+def _compare_and_try_fixes(context: GateContext[Revision]) -> EnvironmentResult:
+    return _with_tried_fixes(_compare(context), context)
+
+
+def _with_tried_fixes(result: EnvironmentResult, context: GateContext[Revision]) -> EnvironmentResult:
+    head = result.head.request.side
+    request = context.request.with_side(origin_overrides=head.origin_overrides, unapplied=head.unapplied)
+    report, documented = try_advised_values(
+        result.report,
+        context.sources,
+        request,
+        result.head_report,
+        result.summary.documented,
+        registry=context.registry,
+    )
+    return replace(result, report=report, summary=result.summary._replace(documented=documented))
+
+
+def _baselined(baselines: Sequence[Baseline]) -> Collection[str]:
+    """Return the environments that the baselines name."""
+    return {entry.production for baseline in baselines for entry in baseline.entries.values()}
+
+
+def _with_configuration_changes(
+    result: GateResult, default: EnvironmentResult, context: GateContext[Revision]
+) -> GateResult:
+    changed_files = changed_policy(context)
+    report = result.report.with_first_notes(map(Note, gate_notes(context, result.report, changed_files)))
+    configurations = context.request.configurations
+    has_skipped_configuration = configurations and configurations.left_out
+    if not context.revision.commit or not (changed_files or has_skipped_configuration):
+        return result._replace(report=report)
+    change = configuration_change(changed_files, report, default, context)
+    return result._replace(
+        report=change.report, files=(*result.files, *change.unchecked), switched_off=change.sentences
+    )
+
+
+def _with_other_systems(result: GateResult, default: EnvironmentResult, request: Request) -> GateResult:
+    report = with_others_named(result.report, request.others, default.needed)
+    if result.other_productions and request.others.read:
+        names = listed_names(pair.name for pair in result.other_productions)
+        report = report.with_notes(
+            [Note(f"checked {names} without other systems, which only the main production environment links to")]
+        )
+    verdicts = (FileVerdict(unread.name, "not-judged", unread.reason, unread.advice) for unread in default.needed)
+    return result._replace(report=report, files=(*result.files, *verdicts))

@@ -13,11 +13,12 @@ from archlint.common.records import replace
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.suppression.marking import Suppressor, suppressed
 from archlint.files.log import debug
-from archlint.gate.comparison import HeadFindings, compare
-from archlint.gate.context import GateContext, input_for_base
+from archlint.gate.context import GateContext
 from archlint.gate.explaining import explained
 from archlint.gate.file_coverage.notes import existing_notes
+from archlint.gate.head_findings import HeadFindings, compare
 from archlint.gate.result import EnvironmentResult
+from archlint.gate.sides import input_for_base
 from archlint.gate.summary import summarise
 from archlint.gate.suppression.new_ignores import ChangeSuppressions
 lazy from archlint.engine.findings.other_systems import UnreadSystem

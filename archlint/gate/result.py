@@ -21,9 +21,9 @@ lazy from archlint.common.notes import Note
 lazy from archlint.engine.findings.code_notes import CodeNote
 lazy from archlint.engine.findings.listed_edits import ListedEdit
 lazy from archlint.engine.findings.other_systems import UnreadSystem
-lazy from archlint.engine.request import Request
 lazy from archlint.files.inventory import ProductionPair
 lazy from archlint.files.revision import Revision
+lazy from archlint.gate.request import GateOptions
 lazy from archlint.gate.revision_pair import RevisionPair
 lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
@@ -94,7 +94,7 @@ class ComparedEnvironments(NamedTuple):
 
 
 class GateResult(NamedTuple):
-    """What a change does to all environments. The fields after `summary` are those of `Since`."""
+    """What a change does to all environments. `report` has no `since` yet, which the other fields become."""
 
     report: Report
     summary: ChangeSummary
@@ -105,7 +105,7 @@ class GateResult(NamedTuple):
     switched_off: tuple[str, ...] = ()
 
 
-def build_report(result: GateResult, revision: Revision, request: Request) -> Report:
+def build_report(result: GateResult, revision: Revision, options: GateOptions) -> Report:
     """Return the report of the gate, with its comparison to the base `revision`."""
     has_difference = revision.changed or revision.moved_submodules or result.report.assumptions
     is_same = bool(revision.commit) and not has_difference
@@ -121,10 +121,10 @@ def build_report(result: GateResult, revision: Revision, request: Request) -> Re
         switched_off=result.switched_off,
         is_same=is_same,
         is_empty_hook=is_same and revision.head.is_hook and revision.revision == HEAD,
-        fails_if_not_judged=request.fail_on_not_judged,
+        fails_if_not_judged=options.fail_on_not_judged,
     )
     report = replace(result.report, since=since)
     # Without deployment files, the gate still has a verdict on the code.
-    if request.split and request.split.has_code:
+    if options.split and options.split.has_code:
         return replace(report, summary=replace(report.summary, no_verdict=""))
     return report

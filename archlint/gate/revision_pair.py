@@ -89,7 +89,7 @@ class RevisionPair:
 
     def with_other_head(self, trial: RevisionSnapshot) -> RevisionPair:
         """Return the same base paired with `trial`, an edited copy of the head."""
-        edits = ClassifiedEdits(ElementPairing(self.base, trial), is_primary=False)
+        edits = ClassifiedEdits(ElementPairing(self.base, trial), self.context.options, is_primary=False)
         return RevisionPair(self.context, edits, self.documented_base, self.base_with, self.head_with, EditedCopies())
 
     def analysis(self, analyse: Callable[[RevisionPair], _Analysis]) -> _Analysis:

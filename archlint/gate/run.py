@@ -1,190 +1,122 @@
-"""The stages of a run with `--new-since`. With only plain manifests, it imports no code for deployment files."""
+"""The gate's entry point: makes up to two comparisons, and builds their one report."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Sequence
-from functools import partial
-from typing import NamedTuple
+import os
+from collections.abc import Iterator, Sequence
 
 from archlint.common.notes import Note
-from archlint.common.phrases import listed_names
 from archlint.common.records import replace
-from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
-from archlint.engine.suppression.admission import admit_all
-from archlint.engine.teams.coverage import with_others_named
-from archlint.files.live_manifests import is_live
-from archlint.files.log import stage
-from archlint.gate.context import GateContext, input_for_base
-from archlint.gate.environment import compare_environment
-from archlint.gate.file_coverage.coverage import FileCoverage
-from archlint.gate.file_coverage.notes import changed_policy, gate_notes, notes_on, notes_on_default_slo
-from archlint.gate.file_coverage.unchecked_files import verdicts_on_unread_files, verdicts_without_base
-from archlint.gate.result import ComparedEnvironments, EnvironmentResult, GateResult, build_report
-from archlint.gate.snapshots.base_errors import with_base_errors_corrected
-lazy from archlint.engine.request import Request
-lazy from archlint.engine.suppression.baseline import Baseline
-lazy from archlint.files.discovery import Source
+from archlint.engine.configuration.file import NAMES, PYPROJECT
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.finishing import with_locations, with_setup_notes
+from archlint.engine.registration import load_registry
+from archlint.engine.request import Request, settings_finder
+from archlint.engine.session import names_others, read_baselines
+from archlint.engine.teams.reading import read_with_others
+from archlint.files.discovery import Source, is_manifest, shown_path
+from archlint.gate.comparison import compare_revisions
+from archlint.gate.context import GateContext
+from archlint.gate.request import GateOptions, GateRequest
+from archlint.gate.result import GateResult, build_report
+from archlint.gate.sides import request_for_head
+from archlint.plugin import WARNING
+lazy from archlint.engine.configuration.settings import SettingsOf
+lazy from archlint.engine.findings.results import Report
+lazy from archlint.engine.registry.registry import Registry
+lazy from archlint.engine.reporting.advice import notes_on_block
 lazy from archlint.files.revision import Revision
-lazy from archlint.gate.checking import SnapshotChecker
-lazy from archlint.gate.configuration.configuration_changes import configuration_change
-lazy from archlint.gate.environments.comparison import compare_environments
-lazy from archlint.gate.environments.merging import merge
-lazy from archlint.gate.file_coverage.base_files import verdicts_on_orphans, verdicts_with_base_files
-lazy from archlint.gate.file_coverage.broken_manifests import (
-    broken_manifests,
-    unchecked_citations,
-    without_broken_manifests,
-)
-lazy from archlint.gate.file_coverage.deployment_files import with_deployment_files
-lazy from archlint.gate.file_coverage.steps import with_steps
-lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
+lazy from archlint.gate.inputs.merging import merged_results
+lazy from archlint.gate.inputs.narrowing import narrowed, without_moved_files
 
-_Findings = tuple["ReportedFinding", ...]
+_CONFIGURATIONS = (*NAMES, PYPROJECT)
 
 
-class GateEngine(NamedTuple):
-    """What the gate needs from the rest of a run."""
+def run_gate(gate: GateRequest, registry: Registry | None = None) -> Report:
+    """Return the report in which only what the change adds counts. Raises UsageError for wrong input (exit code 2)."""
+    # 1. Compare what the request names: the manifests and the code, or else the deployment files.
+    result = _compare(gate, registry)
+    # 2. Beside manifests, also compare the deployment files on their own, if the change needs that.
+    if gate.deployment_files is not None:
+        sites = result.report.scope.own_sites
+        added = {system: site for system, site in sites.items() if not gate.revision.is_file(site.manifest)}
+        if gate.touches_deployment_files or added or _may_be_accepted_in_files(result.report):
+            split = gate.options.split
+            assert split is not None
+            of_files = narrowed(_compare(gate.deployment_files(), registry), split)
+            result = merged_results(of_files, without_moved_files(result, of_files, split), added)
+    # 3. Build the report. No stage of the gate edits it afterwards.
+    return build_report(result, gate.revision, gate.options)
 
-    checker_for: Callable[[Sequence[Source], Request], SnapshotChecker]
-    try_fixes: Callable[[Report, Sequence[Source], Request, Report, _Findings], tuple[Report, _Findings]]
-    baselines: Sequence[Baseline]
+
+def _may_be_accepted_in_files(of_manifests: Report) -> bool:
+    """Return whether the manifests have a new risk, which an older comment in a deployment file may accept."""
+    return any(finding.severity >= WARNING and finding.harm for finding in of_manifests.unsuppressed)
 
 
-def check_change(context: GateContext[Revision], engine: GateEngine) -> Report:
-    """Compare the working tree with the base revision, and return a report in which only new findings count."""
-    # 1. Compare the environment that an audit reads. `environment.py` has the stages of each comparison.
-    context, default, set_aside, corrections = _compare_default(context, engine)
-    # 2. Compare the other environments that the change touches, and merge the results.
-    # 3. Give each changed deployment file a verdict.
-    if context.revision.commit and any(map(is_live, (*default.base.sources, *context.sources))):
-        compare = partial(_compare_and_try_fixes, engine=engine)
-        environments = compare_environments(default, context, compare, _baselined(engine.baselines))
-        result = with_deployment_files(merge(environments, context.sources), environments, context)
-        set_aside += tuple(_verdicts_with_base_files(environments, context, engine))
+def _compare(gate: GateRequest, registry: Registry | None) -> GateResult:
+    """Read the manifests of the head, compare both revisions, and add the notes on how the run is set up."""
+    request = request_for_head(gate.head)
+    if registry is None:
+        registry = load_registry(rules=request.rules, source=gate.revision, deferred=True)
+    settings_of = settings_finder(request, registry)  # a wrong selector is named before any manifest is looked for
+
+    notes: list[str] = []
+    if without_others := _compare_without_others(request, gate.options, settings_of, registry):
+        sources, result = without_others
     else:
-        environments = ComparedEnvironments(default, default, results=(default,), unchecked=default.unchecked)
-        result = GateResult(default.report, default.summary, verdicts_without_base(default.report, context))
-    # 4. Add the files that no system reads, and those whose edits were not followed to the end or raise questions.
-    coverage = FileCoverage(result.files)
-    coverage = coverage.add_if_absent(verdicts_on_unread_files(default, context, coverage.files))
-    coverage = coverage.override((*environments.unchecked, *set_aside)).override(environments.primary.unanswered)
-    result = result._replace(files=coverage.verdicts, report=result.report.with_notes(notes_on(coverage.verdicts)))
-    # 5. Say how the change alters the way in which it and later changes are checked.
-    result = _with_configuration_changes(result, default, context)
-    # 6. Name the other teams' systems that were read, and those that the change needs but that couldn't be.
-    result = _with_other_systems(result, default, context.request)
-    # 7. Add the step that ends "Incomplete". One `exclude` line covers all files, so this needs every verdict.
-    if any(verdict.status == "not-judged" for verdict in result.files):
-        result = result._replace(files=with_steps(result.files, context.request))
-    # 8. Build the report, once.
-    result = result._replace(report=result.report.with_first_notes((*notes_on_default_slo(default), *corrections)))
-    return build_report(result, context.revision, context.request)
+        request, sources = read_with_others(request, notes.append, registry=registry)
+        result = compare_revisions(_context(request, gate.options, sources, settings_of, registry))
+    report = result.report
+    if request.block:
+        report = report.with_first_notes(notes_on_block(request, sources, settings_of, registry))
+    report = with_setup_notes(report, notes, sources, request, registry)
+    return result._replace(report=with_locations(report, _files_named_in(result, gate.revision)))
 
 
-class _DefaultComparison(NamedTuple):
-    """The result for the default environment, and what had to be left out or corrected to get it."""
-
-    context: GateContext[Revision]
-    result: EnvironmentResult
-    unchecked: tuple[FileVerdict, ...]
-    corrections: list[Note]
-
-
-def _compare_default(context: GateContext[Revision], engine: GateEngine) -> _DefaultComparison:
-    """Compare again without the manifests that are broken in both revisions, or with a corrected base manifest."""
-    unchecked: list[FileVerdict] = []
-    corrections: list[Note] = []
-    while True:
-        default_context = context.for_environments((), context.sources)
-        result = _compare(default_context, engine)
-        # A run with a single manifest just fails on its errors.
-        if len(context.sources) > 1 and context.request.stand_in is None:
-            broken = broken_manifests(result, context)
-            unchecked += unchecked_citations(broken, context)
-            if readable := without_broken_manifests(broken, context):
-                context = context.with_input(*readable)
-                continue
-        check_base = partial(_check_base, default_context, engine)
-        corrected = with_base_errors_corrected(result.base, result.head, context.revision, context.request, check_base)
-        if corrected is None:
-            result = _with_tried_fixes(result, default_context, engine)
-            return _DefaultComparison(context, result, tuple(unchecked), corrections)
-        revision, notes = corrected
-        request = replace(context.request, revision=revision)
-        context = GateContext(revision, request, context.sources, context.settings_of)
-        corrections += notes
+def _context(
+    request: Request, options: GateOptions, sources: Sequence[Source], settings_of: SettingsOf, registry: Registry
+) -> GateContext[Revision]:
+    revision = request.revision
+    assert revision is not None
+    if request.others.settings_from:
+        settings_of = settings_finder(request, registry)
+    baselines = read_baselines(sources, request, registry)
+    return GateContext(revision, request, sources, settings_of, registry, options, baselines)
 
 
-def _verdicts_with_base_files(
-    environments: ComparedEnvironments, context: GateContext[Revision], engine: GateEngine
-) -> Iterator[FileVerdict]:
-    """Yield what the choice of files may hide, in each environment for which the change alters that choice."""
-    comparisons = [((), environments.default), *(((pair,), result) for pair, result in environments.additional)]
-    for pairs, result in comparisons:
-        base = result.base.inventory
-        head = result.head.inventory
-        if not {*head.inputs, *head.of("deploys")} <= {*base.inputs, *base.of("deploys")}:
-            sources = [source for source in context.sources if all(source.name in pair.manifests for pair in pairs)]
-            own_context = context.for_environments(pairs, sources)
-            yield from verdicts_on_orphans(result, own_context)
-            yield from verdicts_with_base_files(result, own_context, partial(_compare, engine=engine))
+def _compare_without_others(
+    request: Request, options: GateOptions, settings_of: SettingsOf, registry: Registry
+) -> tuple[list[Source], GateResult] | None:
+    """Return the manifests and the result if the change edits no system, as with a README edit. Otherwise None.
+
+    Such a change cannot harm another team, so the paths of `others` are not read.
+    """
+    revision = request.revision
+    if revision is None or not revision.commit or not revision.changed:
+        return None
+    if request.is_what_if or request.stdin is not None or not names_others(request, ()):
+        return None
+    if any(is_manifest(name) or name in _CONFIGURATIONS for name in map(os.path.basename, revision.changed)):
+        return None
+    notes: list[str] = []
+    request, sources = read_with_others(request, notes.append, with_copies=False)
+    request = replace(request, others=replace(request.others, unread=()))
+    result = compare_revisions(_context(request, options, sources, settings_of, registry))
+    if not result.summary.has_same_systems:
+        return None
+    # An existing manifest error fails a system that is checked alone, but is only a note among linked systems.
+    if any(finding.code in MANIFEST_ERRORS for finding in result.report.findings):
+        return None
+    return sources, result._replace(report=result.report.with_first_notes(map(Note, notes)))
 
 
-def _check_base(context: GateContext[Revision], engine: GateEngine, manifests: Sequence[Source]) -> RevisionSnapshot:
-    base_request, _ = input_for_base(context.revision, context.sources, context.request)
-    return engine.checker_for(context.sources, context.request)(manifests, base_request, admit_all)
-
-
-def _compare(context: GateContext[Revision], engine: GateEngine) -> EnvironmentResult:
-    baselines = engine.baselines
-    if not context.is_primary:
-        # An entry that names no environment is for the primary one.
-        baselines = [baseline.with_known_places() for baseline in baselines]
-    with stage("compare (with both revisions)"):
-        return compare_environment(context, engine.checker_for(context.sources, context.request), baselines)
-
-
-def _compare_and_try_fixes(context: GateContext[Revision], engine: GateEngine) -> EnvironmentResult:
-    return _with_tried_fixes(_compare(context, engine), context, engine)
-
-
-def _with_tried_fixes(
-    result: EnvironmentResult, context: GateContext[Revision], engine: GateEngine
-) -> EnvironmentResult:
-    head_request = result.head.request
-    request = replace(context.request, origin_overrides=head_request.origin_overrides, unapplied=head_request.unapplied)
-    report, documented = engine.try_fixes(
-        result.report, context.sources, request, result.head_report, result.summary.documented
-    )
-    return replace(result, report=report, summary=result.summary._replace(documented=documented))
-
-
-def _baselined(baselines: Sequence[Baseline]) -> Collection[str]:
-    """Return the environments that the baselines name."""
-    return {entry.production for baseline in baselines for entry in baseline.entries.values()}
-
-
-def _with_configuration_changes(
-    result: GateResult, default: EnvironmentResult, context: GateContext[Revision]
-) -> GateResult:
-    changed_files = changed_policy(context)
-    report = result.report.with_first_notes(map(Note, gate_notes(context, result.report, changed_files)))
-    configurations = context.request.configurations
-    has_skipped_configuration = configurations and configurations.left_out
-    if not context.revision.commit or not (changed_files or has_skipped_configuration):
-        return result._replace(report=report)
-    change = configuration_change(changed_files, report, default, context)
-    return result._replace(
-        report=change.report, files=(*result.files, *change.unchecked), switched_off=change.sentences
-    )
-
-
-def _with_other_systems(result: GateResult, default: EnvironmentResult, request: Request) -> GateResult:
-    report = with_others_named(result.report, request.others, default.needed)
-    if result.other_productions and request.others.read:
-        names = listed_names(pair.name for pair in result.other_productions)
-        report = report.with_notes(
-            [Note(f"checked {names} without other systems, which only the main production environment links to")]
-        )
-    verdicts = (FileVerdict(unread.name, "not-judged", unread.reason, unread.advice) for unread in default.needed)
-    return result._replace(report=report, files=(*result.files, *verdicts))
+def _files_named_in(result: GateResult, revision: Revision) -> Iterator[str]:
+    """Yield the files that only the comparison names, and no finding."""
+    summary = result.summary
+    yield from (note.file for note in summary.code_notes)
+    yield from (edit.file for edit in summary.named_edits)
+    yield from (caution.file for caution in summary.cautions)
+    yield from (verdict.file for verdict in result.files)
+    # A deleted manifest isn't among the sources, but its edits are reported.
+    yield from (shown_path(path) for path in revision.changed if is_manifest(os.path.basename(path)))

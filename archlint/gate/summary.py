@@ -17,8 +17,8 @@ from archlint.gate.deciding.reasons import RAISES_STAKES, REACHES_MORE_FLOWS, on
 from archlint.gate.result import ChangeSummary
 from archlint.gate.suppression.waiver_dates import WaiverDates
 from archlint.plugin import WARNING
-lazy from archlint.gate.comparison import HeadFindings
 lazy from archlint.gate.deciding.strain import Strain
+lazy from archlint.gate.head_findings import HeadFindings
 lazy from archlint.gate.revision_pair import RevisionPair
 
 _MAX_HIDING_EDITS = 2

@@ -10,7 +10,6 @@ import os
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
-from archlint.engine.changed_code import changes_code
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.findings.results import Report, Since, Summary
 from archlint.engine.registry.plugins import find_entry_points
@@ -21,6 +20,7 @@ from archlint.files.base_manifests import read_base_manifests
 from archlint.files.discovery import Source, is_manifest
 from archlint.files.live_manifests import is_live
 from archlint.files.log import debug
+from archlint.gate.changed_code import changes_code
 from archlint.gate.file_coverage.unread_files import unread_files
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.reader import read
@@ -31,21 +31,23 @@ lazy from archlint.engine.registration import load_registry
 lazy from archlint.engine.registry.registry import Registry
 lazy from archlint.engine.texts import validate_extension_blocks
 lazy from archlint.files.revision import Revision
+lazy from archlint.gate.request import GateRequest
 lazy from archlint.manifest.loading import load
 lazy from archlint.system.workspace import link
 
 _READ_IN_ANY_FOLDER = (*NAMES, PYPROJECT, ".gitignore", ".gitattributes", ".gitmodules")
 
 
-def report_of_unrelated_change(request: Request) -> Report | None:
+def report_of_unrelated_change(gate: GateRequest) -> Report | None:
     """Return a passing report if the change touches no input of the run, else None.
 
     The report has no base findings and no counts, so it is only for output that shows neither.
     """
-    revision = request.revision
-    if revision is None or not _is_plain_run(request) or not _is_plain_change(revision):
+    request = gate.head
+    revision = gate.revision
+    if not _is_plain_run(request) or not _is_plain_change(revision):
         return None
-    if request.touches_deployment_files:
+    if gate.touches_deployment_files:
         return None
     places = request.places
     if not all(map(revision.holds, places)):
@@ -61,7 +63,9 @@ def report_of_unrelated_change(request: Request) -> Report | None:
     all_inputs_are_in_base = all(map(revision.is_file, input_files))
     if not all_inputs_are_in_base or _changes_any(revision, [*input_files, *other_teams_files], request.technologies):
         return None
-    if any(unread_files(revision, own_manifests, request)) or not _settings_load(request, revision, configurations):
+    if any(unread_files(revision, own_manifests, request, gate.options.split)):
+        return None
+    if not _settings_load(request, revision, configurations):
         return None
     # A full run sets broken manifests aside, unless it has no other. The smallest is the quickest to validate.
     by_size = sorted(own_manifests, key=lambda manifest: len(manifest.content))

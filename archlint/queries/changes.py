@@ -12,10 +12,10 @@ from archlint.engine.findings.results import Since
 from archlint.engine.linting import load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
-from archlint.engine.session import both_sides
 from archlint.engine.trials import LinkedManifests
 from archlint.files.discovery import Source
 from archlint.files.inventory import ProductionPair
+from archlint.gate.sides import both_sides
 from archlint.queries.bottlenecks import CapacityLimit
 from archlint.queries.cost_change import Bill, CostChange, bill_of
 from archlint.queries.headroom import MAX_MULTIPLE, headroom
@@ -60,7 +60,7 @@ def flow_and_cost_changes(request: Request, since: Since) -> FlowAndCostChanges:
 
     Flows come only from the first production environment, whose load the manifest declares.
     """
-    base, head = both_sides(replace(request, productions=since.displaced))
+    base, head = both_sides(request.with_side(productions=since.displaced))
     before = _analyse_revision(*base, cut_off=())
     after = _analyse_revision(*head, since.cut_off)
     before = _with_new_names(before, since.edits)
@@ -114,7 +114,8 @@ def _new_names(
 
 def _cost_of_production(request: Request, pair: ProductionPair) -> CostChange | None:
     """Return the cost change in another production environment, or None if its head manifest can't be read."""
-    base, head = both_sides(replace(request, productions=(pair,), allow_empty=True, overrides=(), scale_load=None))
+    plain_request = replace(request, allow_empty=True, overrides=(), scale_load=None)
+    base, head = both_sides(plain_request.with_side(productions=(pair,)))
     empty_bill = Bill(0, 0, {}, ())
     before = empty_bill if pair.before is None else _bill(*base, pair.manifests)
     after = empty_bill if pair.after is None else _bill(*head, pair.manifests)

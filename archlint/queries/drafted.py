@@ -8,8 +8,8 @@ from collections.abc import Sequence
 from archlint.common.records import replace
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.live.ignore_comments import comments_in
-from archlint.engine.request import STAND_IN_MANIFEST, FromFiles, Imports, with_files
-from archlint.engine.session import Request, run
+from archlint.engine.request import STAND_IN_MANIFEST, FromFiles, Imports, Request, with_files
+from archlint.engine.session import run
 from archlint.files.discovery import Source
 from archlint.importers.importing import Imported, SourceRequest
 from archlint.importers.selection.record import Choice

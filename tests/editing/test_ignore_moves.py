@@ -8,7 +8,8 @@ import pytest
 from archlint.cli.editing.lsp import _request_for
 from archlint.cli.main import main
 from archlint.editing.project import Project
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.testing import TODAY
 
 pytestmark = pytest.mark.tier("ci")

@@ -7,7 +7,8 @@ import pstats
 import pytest
 
 from archlint.engine.registration import load_registry
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from benchmarks.doubling import MOST, SLOTS, complete, hanging_hub, hub, store, topic, writing_hub
 from benchmarks.shape_manifests import PLACED, call, flow, name, sections, service
 from tests.support.counting import counted_calls

@@ -13,8 +13,9 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from archlint.engine import exit_codes, session
+from archlint.engine.exit_codes import exit_code
 from archlint.engine.findings.results import Report
-from archlint.engine.session import Request, exit_code
+from archlint.engine.request import Request
 from archlint.files.errors import UsageError
 from archlint.plugin import Severity
 

@@ -28,7 +28,7 @@ def run_without_shortcuts(archlint, *options: str):
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("archlint.engine.session._check_without_others", lambda *_: None)
         patch.setattr("archlint.engine.session.LARGE", math.inf)
-        patch.setattr("archlint.gate.comparison._needs_code_review", lambda context, _: context.is_primary)
+        patch.setattr("archlint.gate.head_findings._needs_code_review", lambda context, _: context.is_primary)
         patch.setattr("archlint.gate.environments.comparison.is_touched", lambda *_: True)
         return archlint(*GATE, "--no-cache", "--output", "junit=../full.xml", *options)
 

@@ -10,7 +10,7 @@ import pytest
 from archlint.drift.report import as_json, as_text
 from archlint.drift.run import find_drift
 from archlint.editing.questions import ask
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.importers.selection.record import Choice
 from archlint.manifest.loading import load

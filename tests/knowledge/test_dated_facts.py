@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 
 from archlint.analysis.operations.support import support_of
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.dates import DATED, HALF_A_YEAR, date_of
 from tests.support.gate.repository import commit, write

@@ -14,7 +14,8 @@ import pytest
 import yaml
 
 from archlint.cli.main import main
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.manifest.loading import load
 from benchmarks import citations, productions, slowdown
 from benchmarks.gate import GATE, edit

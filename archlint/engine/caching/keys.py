@@ -29,7 +29,8 @@ def options_key(request: Request) -> str:
     ]
     knowledge = [(str(file), file.read_bytes()) for file in custom_files]
     used = sorted(request.others.used) if request.revision and request.others.copies else None
-    options = request.check_timeout, request.default_slo, request.first_manifests, request.origin_overrides
+    side = request.side
+    options = request.check_timeout, side.default_slo, side.first_manifests, side.origin_overrides
     return digest((options, rules, request.technologies, knowledge, used, request.others.has_teams))
 
 

@@ -223,7 +223,7 @@ class _PartitionedRun:
         """Return the loaded manifest at this index. Each is loaded only once."""
         if index not in self._loaded:
             source = self._sources[index]
-            self._loaded[index] = load_document(self._request.with_gate_settings(read_document(source)))
+            self._loaded[index] = load_document(self._request.side.applied_to(read_document(source)))
         return self._loaded[index]
 
     @cached_property

@@ -44,7 +44,9 @@ def try_fixes(
     unchanged = None if is_split or request.select else report
     least_cost = MIN_TRIAL_COST if is_split else report.summary.components
     # The gate that checks the repair also runs the checks that `--select` leaves out.
-    request = replace(request, select=(), extend_select=(*request.select, *request.extend_select), before=None)
+    request = replace(
+        request.with_side(before=None), select=(), extend_select=(*request.select, *request.extend_select)
+    )
     settings_of = settings_finder(request, registry)
     trials: dict[tuple[Source, ...], FixTrials] = {}
     for group in _group_by_system(fixes):

@@ -30,7 +30,7 @@ lazy from archlint.engine.configuration.settings import SettingsOf
 lazy from archlint.engine.registry.registry import Registry
 lazy from archlint.engine.request import Request
 lazy from archlint.engine.running.trial_budget import TrialBudget
-lazy from archlint.gate.matching.finding_keys import is_worse_for_gate
+lazy from archlint.engine.suppression.worsened_findings import is_worse_for_gate
 
 
 class FixTrials:

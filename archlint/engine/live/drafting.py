@@ -68,9 +68,9 @@ def draft_key(manifest: Document, request: Request) -> object:
 def _files_to_read(manifest: Document, request: Request) -> FromFiles:
     """Return the sources and options to import for a manifest."""
     files = _files_of_production(manifest, request)
-    if request.unapplied:
-        files = replace(files, choice=replace(files.choice, unapplied=request.unapplied))
-    entries = dict(request.entries).get(manifest.name)
+    if request.side.unapplied:
+        files = replace(files, choice=replace(files.choice, unapplied=request.side.unapplied))
+    entries = dict(request.side.entries).get(manifest.name)
     return files if entries is None else replace(files, choice=replace(files.choice, entries=entries))
 
 
@@ -93,7 +93,7 @@ def _files_of_production(manifest: Document, request: Request) -> FromFiles:
 
 def _pair_of(manifest: Document, request: Request) -> ProductionPair | None:
     """Return the pair of productions (before and after) that the request compares for the manifest, or None."""
-    return next((pair for pair in request.productions if manifest.name in pair.manifests), None)
+    return next((pair for pair in request.side.productions if manifest.name in pair.manifests), None)
 
 
 def _is_further_production(manifest: Document, request: Request) -> bool:
@@ -106,7 +106,7 @@ def _files_named_by_from(manifest: Document, request: Request) -> FromFiles:
     """Return the sources and options that the manifest's `from` asks for."""
     sources, choice = read_from_field(manifest, request)
     declares_objective = (manifest.data or {}).get("system", {}).get("slo", "none") != "none"
-    has_objective = declares_objective or request.default_slo_of(manifest.name) is not None
+    has_objective = declares_objective or request.side.default_slo_of(manifest.name) is not None
     return FromFiles(tuple(sources), SYSTEM_OBJECTIVE if has_objective else None, choice)
 
 

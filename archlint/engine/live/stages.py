@@ -55,7 +55,7 @@ class LiveSystem:
 
     def _check_changes(self, subjects: SubjectFinder, base_draft: JoinedManifest) -> Outcomes:
         """Run the checks that compare the deployment files with those of the base revision."""
-        committed = dict(self._request.drafts_before).get(self._draft.manifest.name)
+        committed = dict(self._request.side.drafts_before).get(self._draft.manifest.name)
         before = DeployedRevision(base_draft, committed if isinstance(committed, JoinedManifest) else None)
         # Each finding on a change is new, so under `strict` one unknown value would block every commit.
         settings = replace(self._settings, profile="standard")
@@ -107,11 +107,11 @@ class LiveSystem:
     def _base_draft(self) -> JoinedManifest | None:
         """Return the draft of the base revision, or None if there is no such revision or it cannot be joined."""
         request = self._request
-        if request.before is None:
+        if request.side.before is None:
             return None
         # Use the newer manifest: a resource that its `from` no longer names is not destroyed.
         try:
-            return draft_for(self._draft.manifest, replace(request, tree=request.before, allow_empty=True))
+            return draft_for(self._draft.manifest, replace(request, tree=request.side.before, allow_empty=True))
         except JoinError:
             return None
 

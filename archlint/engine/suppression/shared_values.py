@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from archlint.engine.findings.needed_ignores import PLACEHOLDER
+from archlint.engine.findings.needed_ignores import PLACEHOLDER, WITHOUT_IGNORE_COMMENTS
 from archlint.engine.findings.results import Cause, ReportedFinding
 from archlint.engine.reporting.causes import shared_value, shared_value_cause
 
@@ -12,6 +12,11 @@ from archlint.engine.reporting.causes import shared_value, shared_value_cause
 def names_all(reason: str, cause: Cause) -> bool:
     """Return whether the reason of an ignore starts by naming all components with the value of this cause."""
     return reason.startswith(_reason_prefix(cause))
+
+
+def takes_no_comment(finding: ReportedFinding) -> bool:
+    """Return whether the finding stands in a deployment file that can't hold an ignore comment."""
+    return finding.excerpt is not None and finding.file.endswith(WITHOUT_IGNORE_COMMENTS)
 
 
 def reason_for_all(finding: ReportedFinding, others: Iterable[ReportedFinding]) -> str:

@@ -38,7 +38,7 @@ def other_paths(request: Request, manifests: Sequence[str]) -> list[OtherPath]:
     if request.configurations is None:
         return []
     paths = list(_configured(request.configurations, manifests))
-    if request.revision is not None and request.may_choose_inputs:
+    if request.revision is not None and request.side.may_choose_inputs:
         # Use both revisions' paths: a change may add or fix one, but dropping one must not hide its effects there.
         head = request.configurations.at(request.revision.head.with_untracked)
         paths = [*_configured(head, manifests), *(old for old in paths if os.path.exists(old.path))]

@@ -108,7 +108,7 @@ def _excluding_others(request: Request, manifests: Sequence[str]) -> Request:
     paths = other_paths(request, manifests)
     if paths and (revision := request.revision) and revision.commit:
         # A change must not hide the team's existing files by listing them in `others`.
-        old_paths = other_paths(replace(request, may_choose_inputs=False), manifests)
+        old_paths = other_paths(request.with_side(may_choose_inputs=False), manifests)
         paths = [other for other in paths if other in old_paths or not revision.holds(other.path)]
     rules = exclusions(paths, request)
     return replace(request, exclude=tuple(dict.fromkeys((*rules, *request.exclude))))
@@ -224,7 +224,7 @@ def _is_drafted_broker(name: str, manifest: DescribedSystem, request: Request) -
     if is_live(manifest.source):
         with suppress(UsageError):
             # Use a fresh import cache, because a comparison must read the base into the shared one first.
-            joined, _ = join_with_files(manifest.loaded, replace(request, revision=None, imports=Imports()))
+            joined, _ = join_with_files(manifest.loaded, replace(request.with_side(revision=None), imports=Imports()))
             return name not in link([joined]).absent
     return False
 

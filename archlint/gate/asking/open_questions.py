@@ -12,7 +12,7 @@ from archlint.gate.asking.touched import production_edits
 from archlint.gate.matching.elements import element_at
 lazy from archlint.gate.asking.replaced_keys import questions_on_keys
 lazy from archlint.gate.asking.typical_answers import TypicalAnswers
-lazy from archlint.gate.comparison import HeadFindings
+lazy from archlint.gate.head_findings import HeadFindings
 
 
 def open_questions(head: HeadFindings, other_parents: Iterable[HeadFindings]) -> tuple[FileVerdict, ...]:
@@ -23,7 +23,7 @@ def open_questions(head: HeadFindings, other_parents: Iterable[HeadFindings]) ->
     for parent in other_parents:
         of_parent = _ask(parent)
         asked = {field: entry for field, entry in asked.items() if field in of_parent}
-    split = head.new_findings.change.context.request.split
+    split = head.new_findings.change.context.options.split
     # The manifests that exist don't read these files, so an answer there would have no effect.
     needs_live_manifest = head.report.drafted and split is not None and split.has_manifests
     by_file: dict[str, list[Question]] = {}

@@ -22,7 +22,7 @@ def dropped_inputs(change: RevisionPair) -> Iterator[ChangeCheckRun]:
     """Yield a run of the checks of lost parts for each manifest whose files the change may not drop, and does."""
     request = change.context.request
     head = change.head.report
-    advice = _FOR_A_TEAM if request.may_choose_inputs else _FOR_A_FORK
+    advice = _FOR_A_TEAM if request.side.may_choose_inputs else _FOR_A_FORK
     # A manifest with errors, or one that hides a finding, fails the run anyway.
     reported = hiding_manifests(change) | {finding.file for finding in head.findings if finding.code in MANIFEST_ERRORS}
     for system, base_name in _base_manifests(change):
@@ -30,11 +30,11 @@ def dropped_inputs(change: RevisionPair) -> Iterator[ChangeCheckRun]:
         is_gone = name not in head.sources and system not in (head.scope.named or ())
         draft = change.base.drafts.get(base_name)
         # `gate` goes on reading the files of a deleted manifest.
-        if draft and not (is_gone and request.split):
+        if draft and not (is_gone and change.context.options.split):
             files = _dropped_files(change, draft, name)
             reason = f"{name} no longer includes it"
         else:
-            files = [name] if is_gone and not request.may_choose_inputs else []
+            files = [name] if is_gone and not request.side.may_choose_inputs else []
             reason = "this change removes or renames it"
         if files and name not in reported:
             part = LostPart(first_edit(change, name), files[0], reason, advice, is_rejected=False, vanished=())
@@ -57,7 +57,7 @@ def _dropped_files(change: RevisionPair, base: JoinedManifest, name: str) -> lis
         return []
     read = {os.path.realpath(file) for draft in change.head.drafts.values() for file in draft.drawn_from}
     dropped = sorted(file for file in base.drawn_from if request.tree.has(file) and os.path.realpath(file) not in read)
-    if not request.may_choose_inputs:
+    if not request.side.may_choose_inputs:
         return dropped
     # A team may stop reading files. But an edit that no search reaches would pass as compared.
     searched = change.head.inventory.searched

@@ -7,11 +7,11 @@ import posixpath
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from archlint.engine.changed_code import retried_writes_of
 from archlint.engine.findings.code_notes import CodeNote
 from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.gate.change_checks.repeated_findings import advice_among
 from archlint.gate.change_checks.runs import ChangeCheckRun, run_change_checks
+from archlint.gate.changed_code import retried_writes_of
 from archlint.gate.suppression.diff import SuppressionDiff
 from archlint.plugin import WARNING, Check
 from archlint.production.cited_code import UncitedPayment
@@ -88,7 +88,7 @@ class RetriedWriteReview:
 
     def _is_ignored(self, file: str, line: int, checks: Sequence[Check]) -> bool:
         """Return whether the change may and does add an ignore comment with a reason for one of the checks."""
-        if not self._context.request.allow_new_ignores:
+        if not self._context.options.allow_new_ignores:
             return False
         names = {name for check in checks for name in (check.code, check.name)}
         ignores = self._manifests.change.analysis(SuppressionDiff).new_ignores(file)

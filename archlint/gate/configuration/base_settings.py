@@ -10,14 +10,13 @@ from pathlib import Path
 lazy from tempfile import TemporaryDirectory
 
 from archlint.common.notes import Note
-from archlint.common.records import replace
 from archlint.engine.configuration.search import NO_CONFIGURATION
 from archlint.engine.linting import load_catalogue
 from archlint.files.discovery import READ_AT_MOST, shown_path
 from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
-lazy from archlint.engine.request import Request
 lazy from archlint.files.tree import Tree
+lazy from archlint.gate.request import GateRequest
 lazy from archlint.knowledge.catalogue import Catalogue
 lazy from archlint.knowledge.reading import CatalogueFile
 
@@ -26,43 +25,44 @@ _KEYS_OF_LIMITS = ("slug", "name", "kinds", "aliases", "modes", "usual_modes", "
 
 
 @contextmanager
-def with_base_technologies(request: Request) -> Iterator[Request]:
+def with_base_technologies(gate: GateRequest) -> Iterator[GateRequest]:
     """Yield the request with the base's technologies, and the limits of those that the change adds.
 
     It may name temporary files, which are deleted at the end. Raises UsageError if the head has an invalid file.
     """
-    with _base_paths(request, "technologies") as (folders, notes), ExitStack() as stack:
-        if folders == request.technologies:
-            yield request
+    of_head = gate.head.technologies
+    with _base_paths(gate, "technologies") as (folders, notes), ExitStack() as stack:
+        if folders == of_head:
+            yield gate
             return
-        load_catalogue(request)  # these files will check all later changes
-        in_base = replace(request, technologies=folders, setup_notes=(*request.setup_notes, *notes))
+        load_catalogue(gate.head)  # these files will check all later changes
+        in_base = gate.with_head(technologies=folders).with_notes(notes)
         try:
-            catalogue = load_catalogue(in_base)
+            catalogue = load_catalogue(in_base.head)
         except UsageError as error:
             # The change repairs them, so only the built-in technologies are known from the base.
             note = Note(f"the base's technology files fail to load, so only the limits of new names apply: {error}")
-            in_base = replace(request, technologies=(), setup_notes=(*request.setup_notes, note))
-            catalogue = load_catalogue(in_base)
-        if added := _added_technologies(request.technologies, catalogue):
+            in_base = gate.with_head(technologies=()).with_notes([note])
+            catalogue = load_catalogue(in_base.head)
+        if added := _added_technologies(of_head, catalogue):
             folder = stack.enter_context(_folder_with({f"{slug}.yaml": text for slug, text in added.items()}))
-            in_base = replace(in_base, technologies=(*in_base.technologies, folder), added_technologies=tuple(added))
+            in_base = in_base.with_head(technologies=(*in_base.head.technologies, folder))
+            in_base = in_base.with_options(added_technologies=tuple(added))
         yield in_base
 
 
 @contextmanager
-def with_base_settings(request: Request) -> Iterator[Request]:
+def with_base_settings(gate: GateRequest) -> Iterator[GateRequest]:
     """Yield the request with the base's `prices` and `others`. It may name temporary files, as above."""
-    with _base_paths(request, "prices") as (prices, notes):
-        yield replace(request, prices=prices, may_choose_inputs=False, setup_notes=(*request.setup_notes, *notes))
+    with _base_paths(gate, "prices") as (prices, notes):
+        yield gate.with_head(prices=prices).with_side(may_choose_inputs=False).with_notes(notes)
 
 
 @contextmanager
-def _base_paths(request: Request, key: str) -> Iterator[tuple[tuple[Path, ...], list[Note]]]:
+def _base_paths(gate: GateRequest, key: str) -> Iterator[tuple[tuple[Path, ...], list[Note]]]:
     """Yield the paths that the base's configuration names, with a copy in place of each edited one, and notes."""
-    revision = request.revision
-    assert revision is not None
-    configuration = request.configurations.of_run() if request.configurations else NO_CONFIGURATION
+    revision = gate.revision
+    configuration = gate.head.configurations.of_run() if gate.head.configurations else NO_CONFIGURATION
     # A plugin's files may be installed in the repository without being committed.
     of_plugins = tuple(os.path.join(os.path.dirname(file.path), "") for file in configuration.files if file.plugin)
     paths = []

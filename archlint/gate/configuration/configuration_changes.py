@@ -46,7 +46,7 @@ def configuration_change(
     if not changed:
         return ConfigurationChange(report)
     removed_plugins = dropped_plugins(context.revision, request.configurations) if request.configurations else []
-    relaxed_checks = list(find_relaxations(manifests, request, context.settings_of))
+    relaxed_checks = list(find_relaxations(manifests, context))
     relaxed_checks += (
         relaxation for plugin in removed_plugins for relaxation in _relaxations_of_plugin(plugin, report)
     )
@@ -151,7 +151,7 @@ def _edited_line(paths: Sequence[str], check: Check, change: RevisionPair) -> tu
 
 def _new_waiver(check: Check, change: RevisionPair) -> Suppressed | None:
     """Return the suppression by a waiver of the whole check that the change adds, or None."""
-    if not change.context.request.allow_new_ignores:
+    if not change.context.options.allow_new_ignores:
         return None
     scope = change.head.report.scope
     for name in scope.own_sites:

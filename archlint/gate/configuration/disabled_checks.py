@@ -7,14 +7,15 @@ from collections.abc import Iterator, Sequence
 
 from archlint.common.records import dataclass, replace
 from archlint.engine.configuration.search import Configuration
-from archlint.engine.configuration.settings import Settings, SettingsFinder, SettingsOf
+from archlint.engine.configuration.settings import Settings, SettingsFinder
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.selection import ALL, best_selector_weight
 from archlint.engine.running.deferral import load_check
 from archlint.engine.running.profiles import PROFILES
 from archlint.files.gitignore import TrackedExclusion
 from archlint.plugin import ERROR, INFO, WARNING, Check, Severity
-lazy from archlint.engine.request import Request
+lazy from archlint.files.revision import Revision
+lazy from archlint.gate.context import GateContext
 
 _FAILING = {"info": (INFO, WARNING, ERROR), "warning": (WARNING, ERROR), "error": (ERROR,), "never": ()}
 """The severities that fail a run, by its `fail-on`."""
@@ -41,11 +42,12 @@ class RelaxedCheck:
         return self.action.replace("{}", self.selector)
 
 
-def find_relaxations(manifests: Sequence[str], request: Request, settings_of: SettingsOf) -> Iterator[RelaxedCheck]:
-    """Yield each way in which the head's configuration and rules are less strict than the base's `settings_of`."""
-    assert request.revision is not None
+def find_relaxations(manifests: Sequence[str], context: GateContext[Revision]) -> Iterator[RelaxedCheck]:
+    """Yield each way in which the head's configuration and rules are less strict than the base's."""
+    request = context.request
+    settings_of = context.settings_of
     assert isinstance(settings_of, SettingsFinder)
-    head_files = request.revision.head.with_untracked
+    head_files = context.revision.head.with_untracked
     head_configurations = request.configurations.at(head_files) if request.configurations else None
     rules: Sequence[str] = request.rules
     # Rule files that came from the base configuration, not the command line, are replaced by the head's.
@@ -60,14 +62,14 @@ def find_relaxations(manifests: Sequence[str], request: Request, settings_of: Se
             yield from relaxations
             continue
         base_run = request.configurations.of_run()
-        relaxations += _relaxations_of_run(base_run, head_configurations.of_run(), name, base, request)
+        relaxations += _relaxations_of_run(base_run, head_configurations.of_run(), name, base, context)
 
         # If the change starts to extend a plugin's shared configuration, find what that alone would relax.
         adopted: list[RelaxedCheck] = []
         policy = _adopted_policy(request.configurations.of_manifest(name), head_configurations.of_manifest(name))
         if policy is not None:
             adopted += _relaxations_of_settings(base, head_settings.under(policy, name))
-            adopted += _relaxations_of_run(base_run, policy, name, base, request)
+            adopted += _relaxations_of_run(base_run, policy, name, base, context)
         for relaxation in relaxations:
             is_adopted = relaxation in adopted
             if is_adopted and relaxation.action == _OTHER_OPTIONS:
@@ -130,13 +132,13 @@ def _options(check: Check, settings: Settings) -> str:
 
 
 def _relaxations_of_run(
-    base: Configuration, head: Configuration, manifest: str, settings: Settings, request: Request
+    base: Configuration, head: Configuration, manifest: str, settings: Settings, context: GateContext[Revision]
 ) -> Iterator[RelaxedCheck]:
     """Yield the ways in which run-wide keys, such as `fail-on` and `exclude`, become less strict."""
     base_fail_on = base.stated("fail-on")
     head_fail_on = head.stated("fail-on")
-    base_level = base_fail_on.value if base_fail_on else request.default_fail_on
-    head_level = head_fail_on.value if head_fail_on else request.default_fail_on
+    base_level = base_fail_on.value if base_fail_on else context.options.default_fail_on
+    head_level = head_fail_on.value if head_fail_on else context.options.default_fail_on
     no_longer_failing = set(_FAILING[base_level]) - set(_FAILING[head_level])
     if no_longer_failing:
         yield RelaxedCheck(f"raises `fail-on` from {base_level} to {head_level}")

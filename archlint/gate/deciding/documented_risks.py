@@ -27,7 +27,7 @@ class DocumentedRisks:
     def __init__(self, change: RevisionPair) -> None:
         self._change = change
         self._revision = change.context.revision
-        self._request = change.context.request
+        self._options = change.context.options
         names = (pair.name for pair in change.edits.pairs_with_edited_manifest)
         self._changes = {pair: change.edits.diff(pair) for pair in map(change.matching.pair, names)}
         self._matching_with = cache(self._match_with)
@@ -88,7 +88,7 @@ class DocumentedRisks:
     @cached_property
     def _updated_peaks(self) -> dict[ChangedField, SystemPair]:
         """Map each flow's peak that at most doubles to its system, if the author could suppress findings anyway."""
-        pairs = self._changes if self._request.allow_new_ignores else ()
+        pairs = self._changes if self._options.allow_new_ignores else ()
         return {field: pair for pair in pairs for field in self._changes[pair] if _is_updated_peak(field)}
 
     @cached_property
@@ -114,7 +114,7 @@ class DocumentedRisks:
 
         They may in a live manifest, or if the author could suppress the finding anyway.
         """
-        return pair.head_draft is not None or self._request.allow_new_ignores
+        return pair.head_draft is not None or self._options.allow_new_ignores
 
     def _existed_with(self, values: tuple[ChangedField, ...], finding: ReportedFinding) -> bool:
         """Return whether the base revision has the finding once these values are written into it."""

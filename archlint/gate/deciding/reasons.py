@@ -21,14 +21,9 @@ from archlint.engine.findings.between_systems import subject_of, target_in_other
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice, is_single_point
 from archlint.engine.running.worse import has_worsened
+from archlint.engine.suppression.worsened_findings import has_less_exposure
 from archlint.gate.deciding.fixed_findings import FixedFindings
-from archlint.gate.matching.finding_keys import (
-    has_less_exposure,
-    has_more_room,
-    is_margin_of,
-    is_milder_for_one_instance,
-    is_same_limit,
-)
+from archlint.gate.matching.finding_keys import has_more_room, is_margin_of, is_milder_for_one_instance, is_same_limit
 from archlint.manifest.models import EDGE_KEYS
 from archlint.plugin import WARNING, Trait
 from archlint.system.elements import Component
@@ -101,7 +96,7 @@ def _is_in_first_manifest(finding: ReportedFinding, change: RevisionPair) -> boo
 def _adds_first_manifest(change: RevisionPair) -> bool:
     request = change.context.request
     had_manifests = request.others.replaced or any(not source.is_other for source in change.base.sources)
-    return not had_manifests and request.allow_new_ignores
+    return not had_manifests and change.context.options.allow_new_ignores
 
 
 def _is_only_documented(finding: ReportedFinding, change: RevisionPair) -> bool:

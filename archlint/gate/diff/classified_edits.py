@@ -19,6 +19,7 @@ lazy from archlint.gate.diff.declared_values import of_unreplaced_elements
 lazy from archlint.gate.diff.peers import additions_unlike_peers
 lazy from archlint.gate.matching.pairing import ElementPairing
 lazy from archlint.gate.matching.successors import Successor, Successors
+lazy from archlint.gate.request import GateOptions
 
 _CALLER_SPECIFIC_KEYS = frozenset({"in", "share", "per_request", "pool"})
 """These fields of a link depend on the other work of its holder, so they do not move with it."""
@@ -81,7 +82,8 @@ class ClassifiedEdits:
     A manifest describes the primary environment, so its edits are only checked if `is_primary` is set.
     """
 
-    def __init__(self, pairing: ElementPairing, is_primary: bool) -> None:
+    def __init__(self, pairing: ElementPairing, options: GateOptions, is_primary: bool) -> None:
+        self._options = options
         self._is_primary = is_primary
         self.pairing = pairing
         self.of = cache(self._classify_edits)
@@ -223,16 +225,16 @@ class ClassifiedEdits:
     def _classify_edits(self, pair: SystemPair) -> list[ClassifiedEdit]:
         """Return a system's edits with their effects, including what is lost when work moves to another element."""
         changes = self.diff(pair)
-        classifier = EditClassifier(changes, self.pairing.head.request.added_technologies)
+        classifier = EditClassifier(changes, self._options.added_technologies)
         edits = [ClassifiedEdit(pair, change, classifier.effect_of(change), _is_declared(change)) for change in changes]
-        if pair.head_draft is not None and not self.pairing.head.request.allow_new_ignores:
+        if pair.head_draft is not None and not self._options.allow_new_ignores:
             edits += _goals_of_added_elements(pair, changes, classifier)
         # List each field once, even if its element takes over from several others. Full successors take precedence.
         named = {edit.change.route for edit in edits if edit.effect}
         for successor in sorted(self.successors, key=lambda successor: not successor.is_full):
             if successor.system != pair.name:
                 continue
-            for edit in _lost_in(successor, pair, changes):
+            for edit in _lost_in(successor, pair, changes, self._options.added_technologies):
                 if edit.change.route not in named:
                     named.add(edit.change.route)
                     edits.append(edit)
@@ -316,14 +318,14 @@ def _goals_of_added_elements(
 
 
 def _lost_in(
-    successor: Successor, pair: SystemPair, system_changes: Sequence[ChangedField]
+    successor: Successor, pair: SystemPair, system_changes: Sequence[ChangedField], added_technologies: tuple[str, ...]
 ) -> Iterator[ClassifiedEdit]:
     """Yield an edit for each safeguard that is lost when another element takes over work.
 
     If that element is a full successor, also yield the other differences that have an effect.
     """
     changes = differences_from(successor, pair)
-    classifier = EditClassifier([*system_changes, *changes], pair.pairing.head.request.added_technologies)
+    classifier = EditClassifier([*system_changes, *changes], added_technologies)
     former_owner = label_of(owner_of(successor.base.path), successor.base.snapshot, is_quoted=True)
     for change in changes:
         effect = classifier.effect_of(change)

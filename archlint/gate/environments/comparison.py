@@ -38,7 +38,7 @@ def compare_environments(
     # 2. Compare the additional environments that the change touches, and the systems that it deletes.
     touched = [pair for pair in pairs if not pair.is_first and is_touched(pair, context.revision, verdicts)]
     compare_one = partial(_compare_one, compare, context)
-    if touched and context.request.spares_productions:
+    if touched and context.options.may_skip_environments:
         # Skip those that are unaffected, or equal to one that is already compared.
         equal = EqualEnvironments(compare_one, context, baselined)
         unaffected = UnaffectedEnvironments(primary, context.revision, verdicts)

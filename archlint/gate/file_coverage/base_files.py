@@ -10,12 +10,12 @@ from pathlib import PurePath
 
 from archlint.common.phrases import first_few
 from archlint.common.records import replace
+from archlint.engine.exclude_advice import roles_advice
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.request import Imports
 from archlint.files.discovery import is_manifest, shown_path
 from archlint.files.gitignore import Rules, parse
 from archlint.gate.diff.lines import without_comment
-from archlint.gate.file_coverage.exclude_advice import roles_advice
 from archlint.gate.file_coverage.unused_files import with_folders
 from archlint.importers.selection.pipelines import is_script_name
 from archlint.importers.selection.rules import UNNAMED, USED, WANTED

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from archlint.common.records import replace
-from archlint.engine.changed_code import changes_cited_code
 from archlint.engine.findings.other_systems import UnreadSystem
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.teams.copies import why_invalid
 from archlint.engine.teams.links import DescribedSystem
 from archlint.files.shell import shell_words
+from archlint.gate.changed_code import changes_cited_code
 lazy from archlint.engine.request import Request
 lazy from archlint.files.discovery import Source
 lazy from archlint.files.revision import Revision

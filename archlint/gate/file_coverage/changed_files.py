@@ -63,6 +63,7 @@ class ChangedFileVerdicts:
         head_snapshots = [comparison.head for comparison in comparisons]
         self._revision = revision
         self._request = request
+        self._split = context.options.split
         self._comparisons = comparisons
         self._default_inventory = default.report.inventory or Contents()
         self._snapshots = (*base_snapshots, *head_snapshots)
@@ -243,8 +244,7 @@ class ChangedFileVerdicts:
 
     def _is_left_out(self, path: str) -> bool:
         """Return whether the file is excluded from the run, or is a manifest."""
-        split = self._request.split
-        if split and self._request.stand_in and not split.includes(path):
+        if self._split and self._request.stand_in and not self._split.includes(path):
             return True
         paths = with_folders(path)
         is_excluded = any(

@@ -12,6 +12,7 @@ from functools import partial
 
 from archlint.common.name_words import words_of_name
 from archlint.common.records import dataclass
+from archlint.engine.exclude_advice import roles_advice
 from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
@@ -20,7 +21,6 @@ from archlint.files.discovery import shown_path
 from archlint.files.inventory import Contents, Entry
 from archlint.files.shell import shell_words
 from archlint.gate.diff.key_edits import lines_of
-from archlint.gate.file_coverage.exclude_advice import roles_advice
 from archlint.gate.file_coverage.harmless_edits import HarmlessEdits, UnreadEdits
 from archlint.gate.file_coverage.unread_files import is_of_production, settings_in
 from archlint.gate.file_coverage.unused_files import UnusedFiles, holds_secrets, with_folders

@@ -47,7 +47,7 @@ def gate_notes(context: GateContext[Revision], report: Report, policy: Sequence[
 
 def notes_on_default_slo(compared: EnvironmentResult) -> Iterator[Note]:
     """Yield a note for each manifest whose new warnings or errors may rest on the gate's default SLO."""
-    default = compared.head.request.default_slo
+    default = compared.head.request.side.default_slo
     names = {finding.system for finding in compared.report.unsuppressed if finding.severity >= WARNING}
     for system in compared.head.analyses.own_systems if default and names else ():
         if system.name in names and uses_default_slo(system):

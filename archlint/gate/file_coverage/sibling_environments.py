@@ -6,13 +6,13 @@ import os
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from archlint.engine.exclude_advice import roles_advice
 from archlint.engine.findings.results import FileVerdict
 from archlint.files.discovery import shown_path
 from archlint.files.revision import Revision
 from archlint.gate.context import GateContext
 from archlint.gate.diff.key_edits import steps_of, values_in
 from archlint.gate.diff.lines import ChangedFile
-from archlint.gate.file_coverage.exclude_advice import roles_advice
 from archlint.gate.file_coverage.unread_files import settings_in
 from archlint.importers.selection.environments import PRODUCTION, is_place, is_shared, is_standby, kind_of, words_of
 from archlint.importers.selection.productions import is_stage

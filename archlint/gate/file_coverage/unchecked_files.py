@@ -34,14 +34,15 @@ def verdicts_on_unread_files(
 ) -> Iterator[FileVerdict]:
     """Yield a verdict on each changed file of production that no system reads, unless it is `known`."""
     searched = (*compared.base.inventory.searched, *compared.head.inventory.searched)
-    files = unread_files(context.revision, context.sources, context.request, searched, _formerly_live(compared))
+    split = context.options.split
+    files = unread_files(context.revision, context.sources, context.request, split, searched, _formerly_live(compared))
     if unread := {path: owners for path, owners in files if shown_path(path) not in known}:
         harmless = HarmlessEdits(context)
         # The advice on `exclude` must only list the files that don't pass.
         edits = {path: harmless.in_file(path) for path in unread}
         yield from (edits[path].as_pass(shown_path(path)) for path in unread if edits[path].are_harmless)
         remaining = {path: owners for path, owners in unread.items() if not edits[path].are_harmless}
-        for path, verdict in zip(remaining, unread_verdicts(remaining, compared.head, context.request), strict=True):
+        for path, verdict in zip(remaining, unread_verdicts(remaining, compared.head, context), strict=True):
             yield edits[path].applied_to(verdict)
     yield from _without_base_system(compared)
 

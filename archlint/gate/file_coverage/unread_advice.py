@@ -5,26 +5,30 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator, Mapping, Sequence
 
+from archlint.engine.exclude_advice import exclude_advice
 from archlint.engine.findings.results import FileVerdict
 from archlint.files.discovery import Source, is_manifest, shown_path
 from archlint.files.live_manifests import has_from_none, is_live
 from archlint.files.paths import relative_path
-from archlint.gate.file_coverage.exclude_advice import exclude_advice
 lazy from archlint.engine.request import Request
+lazy from archlint.files.revision import Revision
+lazy from archlint.gate.context import GateContext
 lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 
 def unread_verdicts(
-    unread: Mapping[str, Sequence[Source]], head: RevisionSnapshot, request: Request
+    unread: Mapping[str, Sequence[Source]], head: RevisionSnapshot, context: GateContext[Revision]
 ) -> Iterator[FileVerdict]:
     """Yield a verdict for each unread file. `unread` maps its path to the manifests that should cover it."""
+    request = context.request
+    split = context.options.split
     manifests = {owner for owners in unread.values() for owner in owners}
     with_from = set(filter(is_live, manifests))
     with_from_none = set(filter(has_from_none, manifests))
     to_exclude = [path for path, owners in unread.items() if not owners or with_from.intersection(owners)]
     how_to_exclude = exclude_advice(to_exclude, _inputs(head), request) if to_exclude else {}
     for path, owners in unread.items():
-        if request.split is not None and request.stand_in is None and request.split.includes(path):
+        if split is not None and request.stand_in is None and split.includes(path):
             reason = "it is outside the given paths"
             advice = "to include it, run the gate without paths"
         elif path in how_to_exclude:

@@ -16,6 +16,7 @@ from archlint.files.gitignore import TrackedExclusion
 from archlint.files.live_manifests import has_from_none
 lazy from archlint.engine.live.choice import configured_choice
 lazy from archlint.engine.request import Request
+lazy from archlint.files.input_split import InputSplit
 lazy from archlint.files.inventory import Contents
 lazy from archlint.files.revision import Revision
 lazy from archlint.gate.diff.comments import changes_only_comments
@@ -41,6 +42,7 @@ def unread_files(
     revision: Revision,
     manifests: Sequence[Source],
     request: Request,
+    split: InputSplit | None,
     searched: Sequence[str] = (),
     formerly_live: Container[str] = (),
 ) -> Iterator[tuple[str, list[Source]]]:
@@ -59,7 +61,9 @@ def unread_files(
     if not revision.commit:
         return
     for path in revision.changed:
-        if path.endswith(_PROSE) or exclusion.leaves_out_path_or_parent(path) or _is_compared_beside(path, request):
+        if path.endswith(_PROSE) or exclusion.leaves_out_path_or_parent(path):
+            continue
+        if _is_compared_beside(path, request, split):
             continue
         folder = os.path.dirname(path)
         is_in_run = includes_folder(folders, folder)
@@ -75,9 +79,8 @@ def unread_files(
                 yield path, remaining
 
 
-def _is_compared_beside(path: str, request: Request) -> bool:
+def _is_compared_beside(path: str, request: Request, split: InputSplit | None) -> bool:
     """Return whether the gate's other comparison answers for the file."""
-    split = request.split
     if split is None or not split.has_manifests:
         return False
     return request.stand_in is not None or (split.includes(path) and includes_folder(split.folders, path))

@@ -15,25 +15,38 @@ from archlint.files.live_manifests import has_from_none, is_live
 from archlint.gate.environments.merging import distinct
 from archlint.gate.inputs.pairing import risk_pairs
 from archlint.gate.inputs.same_risks import joined_findings
-lazy from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Since
+lazy from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
 lazy from archlint.engine.findings.sites import Site
+lazy from archlint.gate.result import ChangeSummary, GateResult
 
 _FILES_NAMED = 3
 
 
-def merged_reports(of_files: Report, of_manifests: Report, added: Mapping[str, Site]) -> Report:
-    """Return one report with the results of both comparisons. The change adds the manifests of the `added` systems."""
-    findings = joined_findings(of_files, of_manifests, added)
-    since = _merged_since(of_files, of_manifests, added)
+def merged_results(of_files: GateResult, of_manifests: GateResult, added: Mapping[str, Site]) -> GateResult:
+    """Return both comparisons as one. The change adds the manifests of the `added` systems."""
+    findings = joined_findings(of_files, of_manifests.report, added)
+    later_gaps = _later_gaps(of_files.report, of_manifests.report, added.values())
+    return GateResult(
+        report=with_findings(_merged_report(of_files.report, of_manifests.report), findings),
+        summary=_merged_summary(of_files, of_manifests.summary, added),
+        files=_merged_verdicts(of_files.files, of_manifests.files),
+        displaced=distinct(of_files.displaced, of_manifests.displaced),
+        other_productions=distinct(of_files.other_productions, of_manifests.other_productions),
+        unread_deletions=distinct(of_files.unread_deletions, of_manifests.unread_deletions),
+        switched_off=distinct(of_files.switched_off, [*of_manifests.switched_off, *later_gaps]),
+    )
+
+
+def _merged_report(of_files: Report, of_manifests: Report) -> Report:
+    """Return the manifests' report with all but the findings of the other."""
     sources = {**of_files.sources, **of_manifests.sources}
     rules = {rule.definition.code: rule for report in (of_files, of_manifests) for rule in report.rules}
     has_live = of_manifests.inventory is not None
     components = of_manifests.summary.components + (0 if has_live else of_files.summary.components)
     has_files = bool(of_files.summary.components)
     no_verdict = "" if has_files and not of_manifests.gaps else of_manifests.summary.no_verdict
-    report = replace(
+    return replace(
         of_manifests,
-        since=since,
         summary=replace(of_manifests.summary, files=len(sources), components=components, no_verdict=no_verdict),
         missing_fields=LazyRows(lambda: (*of_files.missing_fields, *of_manifests.missing_fields)),
         sources=sources,
@@ -45,50 +58,39 @@ def merged_reports(of_files: Report, of_manifests: Report, added: Mapping[str, S
         gaps=distinct(of_files.gaps, of_manifests.gaps),
         source_error_records=distinct(of_files.source_error_records, of_manifests.source_error_records),
     )
-    return with_findings(report, findings)
 
 
-def _merged_since(files_report: Report, manifests_report: Report, added: Mapping[str, Site]) -> Since:
-    """Return both comparisons as one. What only a manifest can have, such as waivers, is that of the manifests."""
-    of_files = files_report.since
-    of_manifests = manifests_report.since
-    assert of_files is not None
-    assert of_manifests is not None
-    reported = (*files_report.unsuppressed, *files_report.newly_accepted)
-    documented = _without_shared(_documented(of_manifests, added), reported, files_report)
-    revealed = _without_shared(of_manifests.revealed, reported, files_report)
-    later_gaps = list(_later_gaps(files_report, manifests_report, added.values()))
+def _merged_summary(files_result: GateResult, of_manifests: ChangeSummary, added: Container[str]) -> ChangeSummary:
+    """Return both summaries as one. What only a manifest can have, such as waivers, is that of the manifests."""
+    of_files = files_result.summary
+    reported = (*files_result.report.unsuppressed, *files_result.report.newly_accepted)
+    documented = _without_shared(_documented(of_manifests, added), reported, files_result)
+    revealed = _without_shared(of_manifests.revealed, reported, files_result)
     # A live manifest's comparison has the edits of its deployment files too.
-    compared = {verdict.file for verdict in of_files.files}
+    compared = {verdict.file for verdict in files_result.files}
     own_edits = LazyRows(lambda: (edit for edit in of_manifests.edits if edit.is_stated or edit.file not in compared))
-    return replace(
-        of_manifests,
-        files=_merged_verdicts(of_files.files, of_manifests.files),
+    return of_manifests._replace(
         worse=of_files.worse | of_manifests.worse,
-        fixed=_union(of_files.fixed, of_manifests.fixed, files_report),
-        revealed=_union(of_files.revealed, revealed, files_report),
-        documented=_union(of_files.documented, documented, files_report),
-        no_longer_judged=(*of_files.no_longer_judged, *of_manifests.no_longer_judged),
+        fixed=_union(of_files.fixed, of_manifests.fixed, files_result),
+        revealed=_union(of_files.revealed, revealed, files_result),
+        documented=_union(of_files.documented, documented, files_result),
+        no_longer_checked=(*of_files.no_longer_checked, *of_manifests.no_longer_checked),
         edits=LazyRows(lambda: (*of_files.edits, *own_edits)),
         named_edits=distinct(of_files.named_edits, of_manifests.named_edits),
         has_same_systems=of_files.has_same_systems and of_manifests.has_same_systems,
         cut_off=of_files.cut_off | of_manifests.cut_off,
-        displaced=distinct(of_files.displaced, of_manifests.displaced),
-        other_productions=distinct(of_files.other_productions, of_manifests.other_productions),
         base_notes=of_files.base_notes | of_manifests.base_notes,
-        unread_deletions=distinct(of_files.unread_deletions, of_manifests.unread_deletions),
-        switched_off=distinct(of_files.switched_off, [*of_manifests.switched_off, *later_gaps]),
         cautions=distinct(of_files.cautions, of_manifests.cautions),
     )
 
 
-def _documented(since: Since, added: Container[str]) -> tuple[ReportedFinding, ...]:
+def _documented(summary: ChangeSummary, added: Container[str]) -> tuple[ReportedFinding, ...]:
     """Return the documented risks, with those of a first manifest: they don't block a team, but need a review."""
-    in_manifests = (finding for finding in since.revealed if is_manifest(os.path.basename(finding.file)))
+    in_manifests = (finding for finding in summary.revealed if is_manifest(os.path.basename(finding.file)))
     documented = {
         finding.fingerprint: replace(finding, suppressed=None) for finding in in_manifests if finding.system in added
     }
-    documented |= {finding.fingerprint: finding for finding in since.documented}
+    documented |= {finding.fingerprint: finding for finding in summary.documented}
     return tuple(documented.values())
 
 
@@ -104,13 +106,13 @@ def _merged_verdicts(of_files: Sequence[FileVerdict], of_manifests: Sequence[Fil
 
 
 def _union(
-    in_files: Sequence[ReportedFinding], in_manifests: Sequence[ReportedFinding], of_files: Report
+    in_files: Sequence[ReportedFinding], in_manifests: Sequence[ReportedFinding], of_files: GateResult
 ) -> tuple[ReportedFinding, ...]:
     return (*in_files, *_without_shared(in_manifests, in_files, of_files))
 
 
 def _without_shared(
-    in_manifests: Sequence[ReportedFinding], in_files: Sequence[ReportedFinding], of_files: Report
+    in_manifests: Sequence[ReportedFinding], in_files: Sequence[ReportedFinding], of_files: GateResult
 ) -> list[ReportedFinding]:
     """Return the findings of the manifests, except the risks that are among those of the deployment files."""
     shared = {id(pair.in_manifest) for pair in risk_pairs(in_files, in_manifests, of_files)}

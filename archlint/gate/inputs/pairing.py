@@ -14,6 +14,7 @@ from archlint.knowledge.languages import is_source_code
 from archlint.manifest.names import normal
 from archlint.plugin import Trait
 lazy from archlint.engine.findings.results import Report, ReportedFinding
+lazy from archlint.gate.result import ChangeSummary, GateResult
 
 _Field = tuple[str, ...]
 
@@ -30,18 +31,18 @@ class RiskPair(NamedTuple):
 
 
 def risk_pairs(
-    in_files: Sequence[ReportedFinding], in_manifests: Sequence[ReportedFinding], of_files: Report
+    in_files: Sequence[ReportedFinding], in_manifests: Sequence[ReportedFinding], of_files: GateResult
 ) -> Iterator[RiskPair]:
-    """Yield each finding of the report `of_files` with each finding of the manifests that is the same risk."""
+    """Yield each finding of the result `of_files` with each finding of the manifests that is the same risk."""
     by_line: dict[tuple[str, int], list[ReportedFinding]] = defaultdict(list)
     for finding in in_manifests:
         by_line[line_of(finding)].append(finding)
-    by_name = _Namesakes(in_manifests, of_files)
+    by_name = _Namesakes(in_manifests, of_files.report)
     for finding in in_files:
         on_line = [twin for twin in by_line.get(line_of(finding), ()) if _is_one_risk_on_line(finding, twin)]
         yield from (RiskPair(finding, twin) for twin in on_line)
         namesakes = by_name.of(finding)
-        fields = _fields(finding, of_files) if namesakes else ()
+        fields = _fields(finding, of_files.summary) if namesakes else ()
         yield from (RiskPair(finding, twin) for twin in namesakes if _is_one_risk(finding, fields, twin))
 
 
@@ -95,12 +96,11 @@ def _is_above(manifest: str, file: str) -> bool:
     return includes_folder([os.path.dirname(manifest)], file)
 
 
-def _fields(finding: ReportedFinding, report: Report) -> list[_Field]:
+def _fields(finding: ReportedFinding, summary: ChangeSummary) -> list[_Field]:
     """Return the finding's field. A weakening in a deployment file only has a line, so return those that it sets."""
-    assert report.since is not None
     if not is_weakening(finding):
         return [_field(finding.path)]
-    return [_field(edit.path) for edit in report.since.edits if (edit.file, edit.line) == line_of(finding)]
+    return [_field(edit.path) for edit in summary.edits if (edit.file, edit.line) == line_of(finding)]
 
 
 def _field(route: str) -> _Field:

@@ -10,12 +10,14 @@ from archlint.engine.reporting.causes import repeats_by_main_finding
 from archlint.engine.suppression.one_cause import AcceptedCauses
 from archlint.gate.inputs.pairing import RiskPair, is_weakening, line_of, risk_pairs
 from archlint.plugin import WARNING
+lazy from archlint.gate.result import GateResult
 
 
-def joined_findings(of_files: Report, of_manifests: Report, added: Container[str]) -> list[ReportedFinding]:
+def joined_findings(of_files: GateResult, of_manifests: Report, added: Container[str]) -> list[ReportedFinding]:
     """Return the findings of both comparisons, with each shared risk once. The change adds the `added` systems."""
-    pairs = list(risk_pairs(of_files.findings, of_manifests.findings, of_files))
-    joining = _Joining([*of_files.findings, *of_manifests.findings], pairs)
+    in_files = of_files.report.findings
+    pairs = list(risk_pairs(in_files, of_manifests.findings, of_files))
+    joining = _Joining([*in_files, *of_manifests.findings], pairs)
     for pair in pairs:
         joining.accept(pair, pair.in_files, pair.in_manifest)
     for pair in pairs:
@@ -23,7 +25,7 @@ def joined_findings(of_files: Report, of_manifests: Report, added: Container[str
             joining.accept(pair, pair.in_manifest, pair.in_files)
     for pair in pairs:
         joining.show_once(pair)
-    return [*joining.remaining(of_files.findings), *map(_with_own_causes, joining.remaining(of_manifests.findings))]
+    return [*joining.remaining(in_files), *map(_with_own_causes, joining.remaining(of_manifests.findings))]
 
 
 class _Joining:

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 
 from archlint.common.records import dataclass
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
-from archlint.engine.suppression.worsened_findings import AcceptedLevel
+from archlint.engine.suppression.worsened_findings import LIMIT_STAGES, has_less_exposure
 from archlint.manifest.field_paths import item_route
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.text.tree import value_at
@@ -17,10 +17,7 @@ from archlint.plugin import Trait
 lazy from archlint.engine.findings.results import ReportedFinding
 lazy from archlint.gate.matching.systems import SystemPair
 lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
-lazy from archlint.system.traits import LimitKind
 
-_LIMIT_STAGES: Mapping[LimitKind | None, int] = {"future": 0, "near": 1, "quota": 2, "hard": 2, "connections": 2}
-"""The stages of one limit: growth will reach it (0), it is near (1), it is exceeded (2)."""
 _CONNECTIONS = ("connections", "max")
 
 
@@ -102,36 +99,9 @@ def without_name_of_operation(finding_key: FindingKey) -> FindingKey:
     return FindingKey(finding_key.system, finding_key.rule, (*subject[:3], *subject[4:]), finding_key.key, field=())
 
 
-def is_worse_for_gate(finding: ReportedFinding, base_finding: ReportedFinding) -> bool:
-    """Return whether a finding is worse than the base finding with the same key.
-
-    Unlike `is_worse`, this allows for edits that move a risk to another check, override a default or add uncertainty.
-    """
-    if finding.doubt and finding.full_severity > base_finding.full_severity:
-        return True
-    if finding.code != base_finding.code:
-        return finding.severity > base_finding.severity  # each check has its own measure of exposure
-    if finding.rule != base_finding.rule and None in (finding.exposure, base_finding.exposure):
-        return finding.exposure is None  # an overload without any capacity has no exposure, and is the worst
-    if _may_rest_on_default(base_finding) and has_less_exposure(finding, base_finding):
-        return False  # raising a default makes the value certain, which alone turns a warning into an error
-    is_less_certain = _may_rest_on_default(finding) or finding.is_doubted
-    return AcceptedLevel.of(base_finding).outgrown_by(finding, even_if_milder=is_less_certain)
-
-
-def _may_rest_on_default(finding: ReportedFinding) -> bool:
-    """Return whether the finding has an assumption, or is about a limit, whose value may be a default."""
-    return bool(finding.assumes) or finding.limit_kind in _LIMIT_STAGES
-
-
-def has_less_exposure(finding: ReportedFinding, other: ReportedFinding) -> bool:
-    """Return whether both findings have an exposure, and that of the first is lower."""
-    return finding.exposure is not None and other.exposure is not None and finding.exposure < other.exposure
-
-
 def is_same_limit(finding: ReportedFinding, other: ReportedFinding) -> bool:
     """Return whether two findings of different checks on one component are about the same limit."""
-    are_both_about_limits = finding.limit_kind in _LIMIT_STAGES and other.limit_kind in _LIMIT_STAGES
+    are_both_about_limits = finding.limit_kind in LIMIT_STAGES and other.limit_kind in LIMIT_STAGES
     if finding.code == other.code or not are_both_about_limits:
         return False
     return _limit_of(finding) == _limit_of(other) or finding.key == other.key
@@ -147,7 +117,7 @@ def _limit_of(finding: ReportedFinding) -> Route:
 def has_more_room(finding: ReportedFinding, base_finding: ReportedFinding) -> bool:
     """Return whether a finding is further from its limit than the base finding on the same limit."""
     # The stages ascend: growth will reach the limit, it is near, it is exceeded.
-    steps_back = _LIMIT_STAGES[base_finding.limit_kind] - _LIMIT_STAGES[finding.limit_kind]
+    steps_back = LIMIT_STAGES[base_finding.limit_kind] - LIMIT_STAGES[finding.limit_kind]
     return steps_back > 0 or (steps_back == 0 and has_less_exposure(finding, base_finding))
 
 

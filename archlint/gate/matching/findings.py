@@ -9,12 +9,11 @@ from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import replace_names, route_steps
 from archlint.engine.findings.priority import can_spread, has_known_harm
 from archlint.engine.findings.results import ReportedFinding
+from archlint.engine.suppression.worsened_findings import has_less_exposure, is_worse_for_gate
 from archlint.gate.matching.finding_keys import (
     FindingKey,
-    has_less_exposure,
     is_same_outage,
     is_same_risk_of_host,
-    is_worse_for_gate,
     key_of,
     may_be_of_host,
     without_name_of_domain,

@@ -7,7 +7,7 @@ from functools import cache, cached_property
 from typing import Final
 
 from archlint.common.records import replace
-from archlint.engine.linting import load_catalogue
+from archlint.engine.linting import CheckedRevision, load_catalogue
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.trials import link_alone, link_files
 from archlint.files.discovery import Source, shown_path
@@ -51,6 +51,11 @@ class RevisionSnapshot:
         # With `--set`, the linked systems differ from the manifests, so they can't be reused.
         self._linked = {system.document.name: system for system in systems if not request.is_what_if}
         self.system_snapshot_of = cache(self._read_system_snapshot)
+
+    @classmethod
+    def of(cls, checked: CheckedRevision) -> RevisionSnapshot:
+        analyses = None if checked.linked is None else checked.linked.analyses
+        return cls(checked.report, checked.sources, checked.drafts, checked.request, analyses)
 
     @property
     def repositories(self) -> list[Repository]:
@@ -135,7 +140,7 @@ class RevisionSnapshot:
         return SystemSnapshot(document, draft, is_written, self._link)
 
     def _read(self, source: Source) -> Document:
-        return self.request.with_gate_settings(read(source.content, source.name))
+        return self.request.side.applied_to(read(source.content, source.name))
 
     @cached_property
     def _written_by_name(self) -> dict[str, Source]:

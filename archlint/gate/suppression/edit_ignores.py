@@ -29,7 +29,7 @@ class EditIgnores:
     ) -> None:
         self._groups = groups
         self._diff = change.analysis(SuppressionDiff)
-        self._is_allowed = change.context.request.allow_new_ignores
+        self._is_allowed = change.context.options.allow_new_ignores
         self._lasting_ignore = lasting_ignore
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:

@@ -45,7 +45,7 @@ class _MatchedSuppressions:
     def __init__(self, report: Report, new_findings: NewFindings) -> None:
         self._new_findings = new_findings
         self._change = new_findings.change
-        self._is_allowed = self._change.context.request.allow_new_ignores
+        self._is_allowed = self._change.context.options.allow_new_ignores
         self._diff = self._change.analysis(SuppressionDiff)
         self._suggestions = ChangeSuppressions(report, new_findings)
 

@@ -19,7 +19,6 @@ from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.needed_ignores import (
     PLACEHOLDER,
     WITHOUT_HASH_COMMENTS,
-    WITHOUT_IGNORE_COMMENTS,
     NeededIgnore,
 )
 from archlint.engine.findings.priority import loses_stored_data, store_of
@@ -34,8 +33,8 @@ from archlint.engine.suppression.admission import (
     pattern_of,
     subject_name,
 )
-from archlint.engine.suppression.worsened_findings import exposure_text
-from archlint.gate.matching.finding_keys import is_worse_for_gate
+from archlint.engine.suppression.shared_values import takes_no_comment
+from archlint.engine.suppression.worsened_findings import exposure_text, is_worse_for_gate
 from archlint.gate.suppression.diff import SuppressionDiff
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import Trait
@@ -68,7 +67,8 @@ class ChangeSuppressions:
         self._change = change
         self._report = report
         self._new_findings = new_findings
-        self._request = change.context.request
+        self._today = change.context.request.today
+        self._is_allowed = change.context.options.allow_new_ignores
         self._diff = change.analysis(SuppressionDiff)
         self._codes_of_change_checks = change.codes_of_changes
 
@@ -78,7 +78,7 @@ class ChangeSuppressions:
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return how a new ignore or waiver with a reason suppresses the finding. None without --allow-new-ignores."""
-        if not self._request.allow_new_ignores:
+        if not self._is_allowed:
             return None
         for added in self._added_for(finding):
             if _has_reason(added, finding) and not self._is_for_other_stores(added, finding):
@@ -90,7 +90,7 @@ class ChangeSuppressions:
         added = list(self._added_for(finding))
         if not added:
             return
-        if not self._request.allow_new_ignores:
+        if not self._is_allowed:
             yield not_counted_row("ignored", "not-allowed")
         elif all(self._is_for_other_stores(suppression, finding) for suppression in added):
             yield SHARED_COMMENT_ROW
@@ -102,7 +102,7 @@ class ChangeSuppressions:
 
     def needed_ignore(self, finding: ReportedFinding) -> NeededIgnore | None:
         """Return the ignore or waiver that would suppress a new finding, or None if no ignore can."""
-        if not self._request.allow_new_ignores or not self._can_be_ignored(finding):
+        if not self._is_allowed or not self._can_be_ignored(finding):
             return None
         if waiver := self._waiver_for_worse(finding):
             return waiver
@@ -132,7 +132,7 @@ class ChangeSuppressions:
             return None
         site = self._change.head.report.scope.sites[finding.system]
         environment = (site.production or "production") if site.other_productions else ""
-        return needed_waiver(finding, head.system, finding.path, self._request.today, environment)
+        return needed_waiver(finding, head.system, finding.path, self._today, environment)
 
     def _can_be_ignored(self, finding: ReportedFinding) -> bool:
         if finding.code in MANIFEST_ERRORS:
@@ -249,11 +249,6 @@ def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:
         return site
     around = [other for other in (site, *sites) if is_inside(file, other.project)]
     return max(around, key=lambda other: (file in other.files, len(os.path.realpath(other.project))), default=site)
-
-
-def takes_no_comment(finding: ReportedFinding) -> bool:
-    """Return whether the finding stands in a deployment file that can't hold an ignore comment."""
-    return finding.excerpt is not None and finding.file.endswith(WITHOUT_IGNORE_COMMENTS)
 
 
 def _is_named_by_file(finding: ReportedFinding) -> bool:

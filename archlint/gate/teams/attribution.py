@@ -20,10 +20,10 @@ from archlint.engine.findings.results import (
     with_remarks,
 )
 from archlint.engine.suppression.marking import with_findings
+from archlint.engine.suppression.worsened_findings import has_less_exposure, is_worse_for_gate
 from archlint.engine.teams.moving import is_their_own_matter, moved, remark_on_other_teams, with_other_teams
 from archlint.engine.teams.own_suppressions import waivers_of, ways_between
 from archlint.gate.attribution.rollback_advice import rollback_of_edit
-from archlint.gate.matching.finding_keys import has_less_exposure, is_worse_for_gate
 from archlint.gate.suppression.new_ignores import needed_waiver
 from archlint.gate.teams.broken_references import broken_by_change, reference_of, removal_edits
 from archlint.gate.teams.own_waivers import find_suppressing_waiver

@@ -26,7 +26,7 @@ def find_suppressing_waiver(
         waiver_index = waiver.path[-1]
         waiver_data = (waiver.system.document.data or {})["waivers"][waiver_index]
         if change.analysis(SuppressionDiff).is_new_waiver(waiver.system.name, waiver_data):
-            if request.allow_new_ignores:
+            if change.context.options.allow_new_ignores:
                 return waiver_as_suppression(waiver, is_new=True)
         elif new_findings.is_within_level(finding, waiver_as_suppression(waiver)):
             return waiver_as_suppression(waiver)

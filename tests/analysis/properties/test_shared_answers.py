@@ -15,7 +15,7 @@ from archlint.analysis.requests.kinds import first_with_same_causes, may_cause
 from archlint.analysis.requests.units import NO_FLOW, causes_of
 from archlint.common.records import replace
 from archlint.engine.loading import load_workspace
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.system.elements import Call
 from archlint.testing import TODAY, whole
 

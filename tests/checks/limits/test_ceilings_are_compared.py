@@ -11,9 +11,8 @@ import yaml
 
 from archlint.engine.linting import check_linked, load_and_link
 from archlint.engine.registration import load_registry
-from archlint.engine.request import settings_finder
+from archlint.engine.request import Request, settings_finder
 from archlint.engine.running.partial_loads import grows_with_load
-from archlint.engine.session import Request
 from archlint.engine.suppression.admission import admit_all
 from archlint.files.discovery import Source
 from archlint.queries.headroom import headroom

@@ -6,7 +6,8 @@ import pytest
 
 from archlint.cli.main import main
 from archlint.engine.loading import load_workspace
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.queries.headroom import headroom
 from archlint.queries.severities import headroom_severity
 from archlint.testing import TODAY, whole

@@ -4,7 +4,8 @@ import datetime
 
 import pytest
 
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.plugin import ERROR, INFO, WARNING
 from tests.support.questions import first_questions
 

@@ -9,8 +9,9 @@ import pytest
 
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.fixes.stage import alternative_to_try
+from archlint.engine.linting import check_sources
 from archlint.engine.registration import load_registry
-from archlint.engine.session import Request, check_sources
+from archlint.engine.request import Request
 from archlint.files.discovery import Source
 from archlint.plugin import Severity, quantity
 from archlint.testing import lint, whole

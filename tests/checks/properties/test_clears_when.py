@@ -11,8 +11,9 @@ import pytest
 from archlint.common.records import replace
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.results import ClearRow, Report, ReportedFinding
+from archlint.engine.linting import check_sources
 from archlint.engine.registration import load_registry
-from archlint.engine.session import Request, check_sources
+from archlint.engine.request import Request
 from archlint.files.discovery import Source
 from archlint.knowledge.catalogue import Catalogue
 from archlint.plugin import Severity

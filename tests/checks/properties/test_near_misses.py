@@ -21,8 +21,9 @@ import yaml
 
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.linting import check_sources
 from archlint.engine.registration import load_registry
-from archlint.engine.session import Request, check_sources
+from archlint.engine.request import Request
 from archlint.files.discovery import Source
 from archlint.testing import TODAY, lint, whole
 

@@ -2,7 +2,8 @@
 
 import pytest
 
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.testing import TODAY
 

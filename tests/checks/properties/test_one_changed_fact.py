@@ -34,9 +34,11 @@ from archlint.editing.edits import edited
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import Report, ReportedFinding
+from archlint.engine.linting import check_sources
 from archlint.engine.registration import load_registry
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.engine.session import Request, check_sources, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.files.discovery import Source
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import TreeCopy

@@ -9,7 +9,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.plugin import INFO
 from tests.support.questions import raised_questions
 

@@ -9,10 +9,10 @@ import pytest
 from archlint.common.records import replace
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.linting import check_sources
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Imports, Request
 from archlint.engine.running.subjects import is_subject
-from archlint.engine.session import check_sources
 from archlint.files.discovery import Source
 from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.importing import SourceRequest, import_sources

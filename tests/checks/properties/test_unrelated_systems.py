@@ -19,9 +19,10 @@ from archlint.cli.main import main
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import Report
+from archlint.engine.linting import check_sources
 from archlint.engine.loading import load_workspace
 from archlint.engine.registration import load_registry
-from archlint.engine.session import Request, check_sources
+from archlint.engine.request import Request
 from archlint.files.discovery import Source
 from archlint.knowledge.metrics.mapping import built_in_mapping
 from archlint.plugin import Severity

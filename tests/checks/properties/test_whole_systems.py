@@ -10,7 +10,8 @@ import pytest
 import yaml
 
 from archlint.engine.findings.results import Report
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.plugin import INFO, WARNING
 from archlint.report import RenderOptions, render
 from archlint.testing import lint

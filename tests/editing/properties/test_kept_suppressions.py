@@ -9,7 +9,8 @@ import yaml
 
 from archlint.cli.main import main
 from archlint.editing.live_values import changes
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.manifest.field_paths import parse_route, resolve
 from archlint.manifest.loading import load
 from archlint.manifest.overrides import parse_overrides

@@ -9,7 +9,8 @@ import pytest
 
 from archlint.cli.main import main
 from archlint.editing.live_values import changes
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.manifest.pasted.answers import PLACEHOLDERS
 from archlint.manifest.text.comments import all_comments
 from archlint.manifest.text.reader import read

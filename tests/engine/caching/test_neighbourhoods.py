@@ -16,8 +16,9 @@ from archlint.engine.caching.neighbourhoods import find_neighbourhoods, full_nei
 from archlint.engine.caching.outlines import outline_of
 from archlint.engine.caching.parts import ReportPart
 from archlint.engine.caching.run import _PartitionedRun
+from archlint.engine.linting import check_sources
 from archlint.engine.registration import load_registry
-from archlint.engine.session import Request, check_sources, settings_finder
+from archlint.engine.request import Request, settings_finder
 from archlint.files.discovery import Source
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load

@@ -17,7 +17,7 @@ from archlint.engine.configuration.shown import settings_rows
 from archlint.engine.findings.results import Report
 from archlint.engine.registry.registry import Registry
 from archlint.engine.registry.selection import Layer, split_selectors
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.files.errors import UsageError
 from archlint.plugin import WARNING, Check, Options, Severity
 

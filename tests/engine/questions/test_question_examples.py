@@ -8,7 +8,8 @@ import pytest
 
 from archlint.common.records import replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.knowledge.questions import EXAMPLE, field_questions, ordinary_answers
 from archlint.manifest.corrections.examples import _slot_at, parse_value
 from archlint.plugin import INFO

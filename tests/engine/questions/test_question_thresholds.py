@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 
 from archlint.engine.questions.example_values import unit_of
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.knowledge.questions import ordinary_answers
 from archlint.plugin import INFO, quantity
 

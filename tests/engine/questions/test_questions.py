@@ -9,8 +9,9 @@ import pytest
 from archlint.common.records import replace
 from archlint.engine.questions import trials
 from archlint.engine.questions.wording import route_pattern
+from archlint.engine.request import Request
 from archlint.engine.running.trial_budget import MIN_TRIAL_COST
-from archlint.engine.session import Request, run
+from archlint.engine.session import run
 from archlint.knowledge.questions import KNOWERS, RISKS, field_questions, joint_questions, ordinary_answers
 from archlint.report import RenderOptions, render
 from archlint.report.findings import question_choice

@@ -14,7 +14,8 @@ from archlint.engine.caching.encoding import from_json_data, to_json_data
 from archlint.engine.findings.results import Question
 from archlint.engine.questions import gaps, guesses, plans, technologies
 from archlint.engine.questions.wording import question_at
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.knowledge import questions as tables
 from archlint.knowledge.parsing import rows_of
 from archlint.report import RenderOptions

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 import pytest
 
 from archlint.engine import exit_codes
+from archlint.engine.exit_codes import exit_code
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.plugins import EntryPoint
-from archlint.engine.session import exit_code
 from archlint.plugin import Extension, quantity
 from archlint.testing import lint
 

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 import pytest
 
 from archlint.engine import exit_codes
+from archlint.engine.exit_codes import exit_code
 from archlint.engine.registration import load_registry, registry_of
 from archlint.engine.registry.plugins import GROUP, EntryPoint, find_entry_points
-from archlint.engine.session import exit_code
 from archlint.testing import lint
 
 if TYPE_CHECKING:

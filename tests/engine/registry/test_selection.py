@@ -8,9 +8,10 @@ import pytest
 
 from archlint.common.records import replace
 from archlint.engine.configuration.settings import uniform_settings
+from archlint.engine.linting import check_sources
 from archlint.engine.registry.registry import Registry
 from archlint.engine.registry.selection import Layer, is_selected, selected, split_selectors
-from archlint.engine.session import Request, check_sources
+from archlint.engine.request import Request
 from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.plugin import WARNING, Check, check

@@ -6,7 +6,8 @@ import json
 import pytest
 
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.engine.suppression.baseline import Baseline
 from archlint.engine.suppression.baseline_match import BaselineMatch
 from archlint.engine.suppression.baseline_update import compare, written

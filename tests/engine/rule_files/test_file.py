@@ -14,12 +14,14 @@ from jsonschema import Draft7Validator, Draft202012Validator
 
 from archlint.engine import exit_codes
 from archlint.engine.configuration.settings import uniform_settings
+from archlint.engine.exit_codes import exit_code
+from archlint.engine.linting import check_sources
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.documentation import page_of
 from archlint.engine.registry.field_types import SELECTABLE, variables
+from archlint.engine.request import Request
 from archlint.engine.rule_files.schema import rules_schema
 from archlint.engine.running.subjects import SUBJECTS
-from archlint.engine.session import Request, check_sources, exit_code
 from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.testing import TODAY, cases, lint, verify

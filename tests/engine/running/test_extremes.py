@@ -12,8 +12,9 @@ from pathlib import Path
 
 import pytest
 
+from archlint.engine.request import Request
 from archlint.engine.running import visiting
-from archlint.engine.session import Request, run
+from archlint.engine.session import run
 from archlint.manifest.absent import NONE, NotApplicable
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.reader import read

@@ -13,11 +13,13 @@ import pytest
 from archlint.common.speedups.process import without_garbage_collection
 from archlint.engine import exit_codes
 from archlint.engine.configuration.settings import uniform_settings
+from archlint.engine.exit_codes import exit_code
 from archlint.engine.findings.results import Report
+from archlint.engine.linting import check_sources
 from archlint.engine.registration import registry_of
+from archlint.engine.request import Request
 from archlint.engine.running.snapshot import Snapshot
 from archlint.engine.running.time_limit import TimedOut
-from archlint.engine.session import Request, check_sources, exit_code
 from archlint.files.discovery import Source
 from archlint.manifest.loading import load
 from archlint.system.workspace import link

@@ -9,9 +9,9 @@ import pytest
 
 from archlint.analysis.analyses import Analyses
 from archlint.engine import exit_codes
+from archlint.engine.exit_codes import exit_code
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.running.runner import run_checks
-from archlint.engine.session import exit_code
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.workspace import link

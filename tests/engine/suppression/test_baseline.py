@@ -18,7 +18,7 @@ from archlint.engine import session
 from archlint.engine.findings.results import EvidenceRow, Report, Suppressed
 from archlint.engine.findings.scope import includes_folder
 from archlint.engine.registration import load_registry
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.engine.suppression.baseline import Baseline, Entry, baseline_of, round_exposure
 from archlint.engine.suppression.baseline_file import read_baseline, render_baseline
 from archlint.engine.suppression.baseline_match import BaselineMatch

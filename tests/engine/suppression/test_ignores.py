@@ -14,9 +14,11 @@ from archlint.checks.manifest.suppressions import MalformedIgnore
 from archlint.common.records import replace
 from archlint.engine.configuration.settings import Settings, uniform_settings
 from archlint.engine.findings.results import Fault, Suppressed
+from archlint.engine.linting import check_sources
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.selection import Layer, selected
-from archlint.engine.session import Request, check_sources, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.files.discovery import Source
 from archlint.testing import TODAY, lint
 

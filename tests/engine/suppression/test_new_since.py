@@ -11,8 +11,9 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from archlint.engine import exit_codes, session
+from archlint.engine.exit_codes import exit_code
 from archlint.engine.findings.results import EvidenceRow, Report, Suppressed
-from archlint.engine.session import Request, exit_code
+from archlint.engine.request import Request
 from archlint.files.errors import UsageError
 from archlint.files.git import Repository
 from archlint.files.gitignore import Rules, parse

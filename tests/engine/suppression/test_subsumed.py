@@ -2,7 +2,8 @@
 
 import datetime
 
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.engine.suppression.baseline import Baseline
 from archlint.engine.suppression.baseline_update import compare, written
 

@@ -15,9 +15,10 @@ from hypothesis import strategies as st
 from archlint.cli.check import command
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.linting import check_sources
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.selection import Layer, selected
-from archlint.engine.session import Request, check_sources
+from archlint.engine.request import Request
 from archlint.files.discovery import Source
 from archlint.testing import TODAY, lint
 

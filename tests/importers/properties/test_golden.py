@@ -10,7 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.importers.importing import SourceRequest, import_sources
 from archlint.manifest.loading import load
 from archlint.plugin import ERROR

@@ -8,7 +8,7 @@ import pytest
 
 from archlint.analysis.operations.support import runtime_in
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.importers.importing import SourceRequest, import_sources
 from archlint.queries.drafted import check_from
 from archlint.report.findings.ranking import rank_findings

@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.plugin import INFO, WARNING
 
 

@@ -9,8 +9,8 @@ from archlint.cli.sources import drafted_text
 from archlint.common.records import replace
 from archlint.engine.linting import check_linked, load_catalogue
 from archlint.engine.registration import load_registry
-from archlint.engine.request import settings_finder
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request, settings_finder
+from archlint.engine.session import run
 from archlint.engine.suppression.admission import admit_all
 from archlint.engine.trials import link_files
 from archlint.importers import SOURCES

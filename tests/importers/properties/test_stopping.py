@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.importers.importing import SourceRequest
 from archlint.queries.drafted import check_from
 from archlint.testing import lint

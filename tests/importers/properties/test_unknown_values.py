@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.importers.importing import SourceRequest, import_sources
 from archlint.importers.reading.files import ParsedFile
 from archlint.plugin import ERROR, WARNING

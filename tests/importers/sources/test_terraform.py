@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.files.errors import UsageError
 from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.queries.drafted import check_from

@@ -6,7 +6,8 @@ from pathlib import Path
 import pytest
 
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.report import RenderOptions, render
 from archlint.report.findings.ranking import rank_findings
 

@@ -13,7 +13,8 @@ from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.needed_ignores import IgnoreChoice, NeededIgnore
 from archlint.engine.findings.results import Fault, Question, Since, UnknownLimits
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.report import TEXT_FORMATS, RenderOptions, render
 

@@ -7,7 +7,8 @@ from functools import cache
 
 import pytest
 
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.knowledge.questions import checks_of_risks
 from archlint.plugin import INFO
 from archlint.report import RenderOptions, render

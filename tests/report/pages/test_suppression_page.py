@@ -4,7 +4,8 @@ import datetime
 
 from archlint.cli.topics import explain_topic
 from archlint.engine.registration import load_registry
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 
 
 def test_the_example_accepts_its_findings():

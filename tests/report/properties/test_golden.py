@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING
 import pytest
 
 from archlint.engine.findings.results import Report
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.report import FORMATS, RenderOptions, render
 
 if TYPE_CHECKING:

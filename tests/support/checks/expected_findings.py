@@ -9,7 +9,8 @@ from typing import Any
 import yaml
 
 from archlint.engine.findings.results import Report
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.testing import TODAY, Mismatch
 
 NEEDED = ("code", "route", "line", "severity", "message")

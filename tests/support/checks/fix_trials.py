@@ -26,14 +26,15 @@ from archlint.engine.registry.registry import Registry
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.request import Request
 from archlint.engine.running.advised_values import UnfitValueError
-from archlint.engine.session import check_side
 from archlint.engine.suppression.admission import admit_all
+from archlint.engine.suppression.worsened_findings import is_worse_for_gate
 from archlint.engine.trials import TrialScope, link_files
 from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live
-from archlint.gate.comparison import compare
+from archlint.gate.checking import check_uncached
 from archlint.gate.context import GateContext
-from archlint.gate.matching.finding_keys import is_milder_for_one_instance, is_worse_for_gate
+from archlint.gate.head_findings import compare
+from archlint.gate.matching.finding_keys import is_milder_for_one_instance
 from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.reader import read
@@ -195,8 +196,8 @@ class Fixture:
         """Return what the gate calls new in the revision with this manifest and the request's files."""
         before = (replace(self.request, allow_empty=True), [self.source])
         difference = _InMemoryDifference(self.request.tree, request.tree)
-        check = partial(check_side, self.settings, self.registry)
-        head = compare(GateContext(difference, request, [manifest], self.settings), before, check)
+        context = GateContext(difference, request, [manifest], self.settings, self.registry)
+        head = compare(context, before, partial(check_uncached, context))
         return head.new_findings.among(head.report)
 
     def is_only_strict(self, risk: ReportedFinding) -> bool:

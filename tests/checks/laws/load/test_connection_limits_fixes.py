@@ -6,7 +6,8 @@ import re
 
 import pytest
 
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.plugin import WARNING
 from archlint.testing import TODAY
 

@@ -7,7 +7,7 @@ import re
 import pytest
 
 from archlint.engine.loading import load_workspace
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.plugin import WARNING
 from archlint.queries.headroom import headroom
 from archlint.testing import TODAY, lint

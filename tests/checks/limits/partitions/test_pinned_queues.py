@@ -3,7 +3,7 @@
 import pytest
 
 from archlint.engine.loading import load_workspace
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.queries.headroom import headroom
 from archlint.testing import TODAY, whole

@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.importers.expanders.hcl.undrafted import is_undrafted
 from archlint.importers.importing import SourceRequest
 from archlint.importers.sources.cloud.drafting import RELATIONS

@@ -11,7 +11,7 @@ from textwrap import dedent
 
 import pytest
 
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.importers.importing import SourceRequest
 from archlint.queries.drafted import check_from
 from tests.support.code_noise import EDITS

@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.testing import TODAY, lint
 from tests.support.deployments.capped_values import CASES, with_value
 

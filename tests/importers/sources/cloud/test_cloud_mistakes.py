@@ -7,7 +7,7 @@ import datetime
 import pytest
 
 from archlint.engine.reporting.causes import merge_repeats
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.importers.importing import SourceRequest
 from archlint.queries.drafted import check_from
 

@@ -10,7 +10,8 @@ from typing import Any
 
 import pytest
 
-from archlint.engine.session import Request, run
+from archlint.engine.request import Request
+from archlint.engine.session import run
 from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.importers.sources.kubernetes.cron import interval
 from archlint.manifest.loading import load

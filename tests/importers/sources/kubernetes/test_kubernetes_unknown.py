@@ -6,7 +6,7 @@ import datetime
 import pytest
 import yaml
 
-from archlint.engine.session import Request
+from archlint.engine.request import Request
 from archlint.importers.importing import SourceRequest
 from archlint.plugin import INFO
 from archlint.queries.drafted import check_from

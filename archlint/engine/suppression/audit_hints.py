@@ -6,8 +6,7 @@ from archlint.common.records import replace
 from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.reporting.causes import repeats_by_main_finding
-from archlint.engine.suppression.shared_values import reason_for_all
-from archlint.gate.suppression.new_ignores import takes_no_comment
+from archlint.engine.suppression.shared_values import reason_for_all, takes_no_comment
 from archlint.plugin import WARNING
 
 
