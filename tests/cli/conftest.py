@@ -40,7 +40,7 @@ def known(monkeypatch: pytest.MonkeyPatch) -> Check:
     )
     made: Check = attached.check  # type: ignore[attr-defined]
     registry = Registry((made,), (), (), {"ABC001": made, "no-owner": made})
-    monkeypatch.setattr("archlint.engine.registration.load_registry", lambda **_: registry)
+    monkeypatch.setattr("archlint.cli.checks.load_registry", lambda **_: registry)
     return made
 
 

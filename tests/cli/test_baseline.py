@@ -11,6 +11,7 @@ import pytest
 from archlint.common.records import replace
 from archlint.engine import exit_codes, session
 from archlint.engine.findings.results import Fault, Report
+from archlint.engine.request import Request
 
 if TYPE_CHECKING:
     from tests.support.command_line import Run
@@ -123,10 +124,10 @@ def test_nothing_is_written_where_not_every_check_has_run(
     assert json.loads(before)["findings"] != []
     real = session.run
 
-    def run(request: session.Request) -> Report:
+    def run(request: Request) -> Report:
         return replace(real(request), findings=(), faults=(Fault(kind, "LAW999", "failed"),))
 
-    monkeypatch.setattr(session, "run", run)
+    monkeypatch.setattr("archlint.cli.baseline.run", run)
     for action, done in (("write", "written"), ("prune", "pruned")):
         result = archlint("baseline", action)
         assert (result.code, result.out) == (code, "")
@@ -219,10 +220,10 @@ def test_two_processes_that_write_at_once_keep_the_entries_of_both(
     run = session.run
 
     def meanwhile(*given: object) -> Report:
-        monkeypatch.setattr(session, "run", run)
+        monkeypatch.setattr("archlint.cli.baseline.run", run)
         archlint("baseline", "write", "other.archlint.yaml", "--select", ONE)
         return run(*given)
 
-    monkeypatch.setattr(session, "run", meanwhile)
+    monkeypatch.setattr("archlint.cli.baseline.run", meanwhile)
     archlint("baseline", "write", "archlint.yaml", "--select", ONE)
     assert {entry["system"] for entry in json.loads(Path(FILE).read_text())["findings"]} == {"shop", "other"}

@@ -11,6 +11,7 @@ import pytest
 from archlint.cli.check import FAIL_LEVELS, PROFILES
 from archlint.engine import exit_codes, session
 from archlint.engine.findings.results import Fault, Report
+from archlint.engine.request import Request
 from archlint.engine.running import profiles
 from archlint.plugin import Severity
 from archlint.report.findings.schema import report_schema
@@ -40,12 +41,12 @@ def faulty(monkeypatch: pytest.MonkeyPatch, *faults: Fault) -> None:
     """Make every run end with these faults."""
     real = session.run
 
-    def run(request: session.Request) -> Report:
+    def run(request: Request) -> Report:
         from dataclasses import replace
 
         return replace(real(request), faults=faults)
 
-    monkeypatch.setattr(session, "run", run)
+    monkeypatch.setattr("archlint.cli.check.run", run)
 
 
 def test_the_current_folder_is_linted_by_default(archlint: Run, manifest: Path) -> None:

@@ -119,7 +119,7 @@ def test_a_plug_in_that_does_not_load_is_named_and_the_rest_serves(
 ) -> None:
     fault = Fault("plug-in", "own", "ImportError: none", "archlint-own 1.2")
     registry = Registry((known,), (fault,), (), {"ABC001": known})
-    monkeypatch.setattr("archlint.engine.registration.load_registry", lambda **_: registry)
+    monkeypatch.setattr("archlint.cli.checks.load_registry", lambda **_: registry)
     for arguments in (("explain", "ABC001"), ("catalog", "checks"), ("catalog",)):
         result = archlint(*arguments)
         assert result.code == exit_codes.USAGE

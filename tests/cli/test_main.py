@@ -110,7 +110,7 @@ def test_an_unexpected_exception_gives_a_report_to_paste(archlint: Run, monkeypa
     def fail(*_: object) -> None:
         raise ZeroDivisionError("division by zero")
 
-    monkeypatch.setattr("archlint.engine.session.run", fail)
+    monkeypatch.setattr("archlint.cli.check.run", fail)
     result = archlint("check", "a b")
     assert result.code == exit_codes.INTERNAL
     assert result.out == ""
@@ -134,7 +134,7 @@ def test_a_report_of_a_defect_quotes_no_file(archlint: Run, monkeypatch: pytest.
             except ValueError as error:
                 raise TypeError(f"unexpected '{secret}'") from error
 
-    monkeypatch.setattr("archlint.engine.session.run", fail)
+    monkeypatch.setattr("archlint.cli.check.run", fail)
     result = archlint("check", "--set", f"x-db.password={secret}")
     assert result.code == exit_codes.INTERNAL
     assert "\nKeyError\n" in result.err
@@ -147,7 +147,7 @@ def test_an_interrupt_is_130(archlint: Run, monkeypatch: pytest.MonkeyPatch) -> 
     def interrupt(*_: object) -> None:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("archlint.engine.session.run", interrupt)
+    monkeypatch.setattr("archlint.cli.check.run", interrupt)
     assert archlint("check").code == exit_codes.INTERRUPTED
 
 

@@ -16,9 +16,7 @@ from archlint.engine.exit_codes import exit_code
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.live import fixes, instructions
 from archlint.engine.registration import load_registry
-from archlint.engine.request import Request
 from archlint.engine.running.visiting import Visit
-from archlint.engine.session import run
 from archlint.fix import Fix, Remedy
 from archlint.knowledge.parsing import rows_of
 from archlint.plugin import Finding
@@ -29,6 +27,7 @@ from archlint.testing import TODAY, lint, whole
 from tests.support.deployments.module_starts import MODULES, call, resource, variable
 from tests.support.fixture_cases import all_cases
 from tests.support.gate.repository import commit, write
+from tests.support.gate.requests import report_for
 from tests.support.gate.shop import replicas
 
 pytestmark = pytest.mark.usefixtures("repository")
@@ -136,7 +135,7 @@ def assert_same_layout(check: Callable[[], Report]) -> None:
 
 
 def check_files(**options) -> Report:
-    return run(Request(today=TODAY, paths=("archlint.yaml",), tries_fixes=True, **options), REGISTRY)
+    return report_for(today=TODAY, paths=("archlint.yaml",), tries_fixes=True, registry=REGISTRY, **options)
 
 
 LIVE = {"archlint.yaml": "archlint: 1\nfrom: auto\nsystem: {name: shop, slo: 99.9%}\n"}

@@ -26,7 +26,7 @@ FILE = re.compile(r"[\w./-]+\.(?:yaml|tf|py|md)\b(?::\d+)?")
 def run_without_shortcuts(archlint, *options: str):
     """Run the gate in full. A JUnit report and `--no-cache` turn off the shortcuts that aren't patched here."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("archlint.engine.session._check_without_others", lambda *_: None)
+        patch.setattr("archlint.gate.run._compare_without_others", lambda *_: None)
         patch.setattr("archlint.engine.session.LARGE", math.inf)
         patch.setattr("archlint.gate.head_findings._needs_code_review", lambda context, _: context.is_primary)
         patch.setattr("archlint.gate.environments.comparison.is_touched", lambda *_: True)

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from archlint.cli.main import main
-from archlint.engine import session
+from archlint.gate.run import run_gate
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -69,8 +69,7 @@ def repository(tmp_path, monkeypatch):
 def whole_runs(monkeypatch):
     """The requests for which the checks run."""
     requests = []
-    run = session.run
-    monkeypatch.setattr(session, "run", lambda request: requests.append(request) or run(request))
+    monkeypatch.setattr("archlint.cli.check.run_gate", lambda request: requests.append(request) or run_gate(request))
     return requests
 
 

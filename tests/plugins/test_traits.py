@@ -14,8 +14,6 @@ import pytest
 
 from archlint.common.time_units import DAY
 from archlint.engine.registration import load_registry
-from archlint.engine.request import Request
-from archlint.engine.session import run
 from archlint.engine.suppression.baseline_file import read_baseline, render_baseline
 from archlint.engine.suppression.baseline_update import compare, written
 from archlint.plugin import (
@@ -41,6 +39,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.testing import TODAY, lint, whole
+from tests.support.gate.requests import report_for
 from tests.support.plugin_api import plug_in
 
 pytestmark = pytest.mark.tier("ci")
@@ -86,7 +85,7 @@ def on_each_change(code, *traits, severity=WARNING, harm=3, finding=None):
 
 
 def audit(registry, **options):
-    report = run(Request(TODAY, ("archlint.yaml",), **options), registry)
+    report = report_for(today=TODAY, paths=("archlint.yaml",), registry=registry, **options)
     assert not report.faults
     return report
 

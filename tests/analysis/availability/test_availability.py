@@ -337,7 +337,7 @@ def test_three_hundred_components_are_solved_to_the_last_digit() -> None:
 def test_beyond_the_budget_a_flow_has_an_interval(monkeypatch: pytest.MonkeyPatch) -> None:
     data = {**large(60), "flows": {"buy": {"entry": "s0", "slo": {"availability": "99%"}}}}
     exact = flow_in(data).at("usual")
-    monkeypatch.setattr(structure, "BUDGET", 4)
+    monkeypatch.setattr("archlint.analysis.availability.flow_availability.BUDGET", 4)
     bound = flow_in(data)
     found = bound.at("usual")
     assert exact.exact
@@ -372,7 +372,10 @@ def test_a_million_replicas_are_no_trouble() -> None:
 def test_flows_whose_entries_need_each_other_are_solved_once(monkeypatch: pytest.MonkeyPatch) -> None:
     solved = list[object]()
     function = structure.StructureFunction
-    monkeypatch.setattr(structure, "StructureFunction", lambda *given: solved.append(given) or function(*given))
+    monkeypatch.setattr(
+        "archlint.analysis.availability.flow_availability.StructureFunction",
+        lambda *given: solved.append(given) or function(*given),
+    )
     count = 12
     services = {f"s{i}": {"replicas": 2, "calls": [{"to": f"s{(i + 1) % count}"}]} for i in range(count)}
     flows = {f"f{i}": {"entry": f"s{i}", "slo": {"availability": "99%"}} for i in range(count)}

@@ -17,6 +17,7 @@ from archlint.engine.request import Request
 from archlint.files import disk_cache, keys
 from archlint.files.discovery import Source
 from archlint.report import RenderOptions, render
+from tests.support.gate.requests import report_for
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -55,7 +56,7 @@ def judged(monkeypatch):
 
     def check(**options):
         names.clear()
-        reports = [session.run(Request(**{"today": TODAY, **options}, cache=cache)) for cache in (True, False)]
+        reports = [report_for(**{"today": TODAY, **options}, cache=cache) for cache in (True, False)]
         assert reports[0].findings == reports[1].findings
         assert render(reports[0], "json", RenderOptions()) == render(reports[1], "json", RenderOptions())
         return sorted(name.partition(".")[0] for name in names)
@@ -161,9 +162,7 @@ def test_an_ignore_that_the_change_adds_does_not_count_from_the_cache_either(jud
     for _ in range(2):
         judged()
         judged(new_since="HEAD")
-    assert "LAW120" in {
-        finding.code for finding in session.run(Request(today=TODAY, new_since="HEAD", cache=True)).unsuppressed
-    }
+    assert "LAW120" in {finding.code for finding in report_for(today=TODAY, new_since="HEAD", cache=True).unsuppressed}
 
 
 def test_a_baseline_knows_what_was_not_judged(judged):
@@ -255,7 +254,7 @@ def test_several_cores_give_the_same_bytes_as_one(monkeypatch):
 
 def screens(**options) -> list[str]:
     """Return the screen without the cache, with an empty cache, and with a full one."""
-    reports = (session.run(Request(today=TODAY, **options, cache=cache)) for cache in (False, True, True))
+    reports = (report_for(today=TODAY, **options, cache=cache) for cache in (False, True, True))
     return ["".join(render(report, form, RenderOptions()) for form in ("text", "full", "json")) for report in reports]
 
 

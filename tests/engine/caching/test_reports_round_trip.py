@@ -120,15 +120,14 @@ def test_every_field_of_a_report_survives_the_cache(tmp_path, monkeypatch):
     monkeypatch.delenv("ARCHLINT_NO_CACHE")
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     write(CHART | {"archlint.yaml": LIVE})
-    check_side = session.check_side
+    check_revision = session.check_revision
 
-    def check_and_set_every_field(*arguments):
-        side = check_side(*arguments)
-        side.report = with_every_field_set(side.report)
-        return side
+    def check_and_set_every_field(*arguments, **keywords):
+        checked = check_revision(*arguments, **keywords)
+        return checked._replace(report=with_every_field_set(checked.report))
 
     checker = Mock(side_effect=check_and_set_every_field)
-    monkeypatch.setattr(session, "check_side", checker)
+    monkeypatch.setattr(session, "check_revision", checker)
     request = Request(today=datetime.date(2026, 12, 29), cache=True)
     fresh = session.run(request)
     cached = session.run(request)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 
 import pytest
@@ -100,7 +99,7 @@ def test_each_file_is_read_once() -> None:
 
 
 def test_where_no_file_is_found_no_toml_is_imported(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setitem(sys.modules, "tomllib", None)
+    monkeypatch.setattr("archlint.engine.configuration.file.tomllib", None)
     assert names(nearest("a/archlint.yaml")) == []
 
 

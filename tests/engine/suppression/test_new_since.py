@@ -10,13 +10,13 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from archlint.engine import exit_codes, session
+from archlint.engine import exit_codes
 from archlint.engine.exit_codes import exit_code
 from archlint.engine.findings.results import EvidenceRow, Report, Suppressed
-from archlint.engine.request import Request
 from archlint.files.errors import UsageError
 from archlint.files.git import Repository
 from archlint.files.gitignore import Rules, parse
+from tests.support.gate.requests import report_for
 
 if TYPE_CHECKING:
     from archlint.engine.registry.registry import Registry
@@ -80,7 +80,7 @@ def commit(**texts: str) -> str:
 
 
 def run(registry: Registry, *paths: str, since: str = "main", **options: Any) -> Report:
-    return session.run(Request(TODAY, paths, new_since=since, **options), registry)
+    return report_for(today=TODAY, paths=paths, new_since=since, registry=registry, **options)
 
 
 def new(report: Report) -> list[tuple[str, str]]:
