@@ -104,7 +104,7 @@ def test_an_unrelated_change_passes_with_the_words_of_a_whole_run(files, whole_r
     commit_and_edit_readme(files)
     write({"src/app.py": "", "policy/notes.txt": "", "package.json": "{}"})
     assert (main(HOOK), whole_runs, capsys.readouterr()) == (0, [], (PASSED, ""))
-    monkeypatch.setattr("archlint.cli.check._pass_unrelated_change", lambda request: None)
+    monkeypatch.setattr("archlint.cli.check.report_of_unrelated_change", lambda request: None)
     code = main(HOOK)
     assert capsys.readouterr() == (PASSED, "")
     assert (code, len(whole_runs)) == (0, 1)
@@ -131,7 +131,7 @@ def test_an_edited_technology_passes_with_the_words_of_a_whole_run(edit, capsys,
     commit_and_edit_readme(INPUTS)
     edit("policy/tech/redis.yaml")
     result = main(HOOK), capsys.readouterr()
-    monkeypatch.setattr("archlint.cli.check._pass_unrelated_change", lambda request: None)
+    monkeypatch.setattr("archlint.cli.check.report_of_unrelated_change", lambda request: None)
     assert (main(HOOK), capsys.readouterr()) == result
     assert "policy/tech" in "".join(result[1])
 
