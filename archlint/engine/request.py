@@ -17,7 +17,7 @@ lazy from archlint.engine.configuration.search import Configurations
 lazy from archlint.engine.configuration.settings import CommandLine, SettingsFinder, verify, verify_required_plugins
 lazy from archlint.engine.registry.registry import Registry
 lazy from archlint.files.gitignore import Rules
-lazy from archlint.files.inventory import ProductionPair
+lazy from archlint.files.inventory import EnvironmentPair
 lazy from archlint.files.revision import Revision
 lazy from archlint.importers.importing import Imported, SourceRequest
 lazy from archlint.importers.selection.record import Choice
@@ -57,7 +57,7 @@ class Side:
     """The base revision, on both sides. The request's `configurations` are read from it."""
     may_choose_inputs: bool = True
     """Whether a change may add paths to `others`, or take files out of the check. `gate` doesn't let a fork."""
-    productions: tuple[ProductionPair, ...] = ()
+    environments: tuple[EnvironmentPair, ...] = ()
     """The environments to read in place of the default one."""
     entries: tuple[tuple[str, tuple[str, ...]], ...] = ()
     """By the name of a manifest, the components at which its drafted flows start, in place of the draft's choice."""

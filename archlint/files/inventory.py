@@ -156,23 +156,23 @@ class UnreadProductions:
 
 
 @dataclass(frozen=True, slots=True)
-class ProductionPair:
-    """The production that a system reads on each side of a comparison. `names` are all its productions.
+class EnvironmentPair:
+    """The production environment that a system reads in the base and in the head. `names` are all that it has.
 
-    A side without this production has None. An empty name means the production that an audit reads. `manifests` are the
-    names of the system's manifest on both sides. The manifest's load applies to the production that `is_first`.
+    A revision without this environment has None. An empty name means the one that an audit reads. `manifests` are the
+    names of the system's manifest in both revisions. The manifest's load applies to the pair that `is_primary`.
     """
 
     manifests: tuple[str, ...]
-    before: str | None
-    after: str | None
+    base: str | None
+    head: str | None
     names: tuple[str, ...] = ()
-    is_first: bool = False
+    is_primary: bool = False
 
     @property
     def name(self) -> str:
-        """Return the production's name after the change, else before it, else an empty string."""
-        return self.after or self.before or ""
+        """Return the environment's name in the head, or else in the base, or else an empty string."""
+        return self.head or self.base or ""
 
 
 @dataclass(frozen=True, slots=True)

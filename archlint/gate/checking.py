@@ -22,7 +22,7 @@ lazy from archlint.engine.request import Request
 lazy from archlint.files.revision import Difference, Revision
 lazy from archlint.gate.context import GateContext
 lazy from archlint.gate.diff.edited_origins import origin_overrides
-lazy from archlint.gate.sides import SnapshotInput
+lazy from archlint.gate.snapshot_inputs import SnapshotInput
 lazy from archlint.gate.snapshots.added_loads import JoinedSystems, may_be_measured
 lazy from archlint.gate.snapshots.cached_snapshots import CachedSnapshots
 lazy from archlint.gate.snapshots.unapplied import unapplied_paths
@@ -116,11 +116,11 @@ def check_revisions(
     base_with_new_entries = None
     if entries := _guessed_entries(documented_base, head):
         base_with_new_entries = check_copy(documented_base.sources, base_request.with_side(entries=entries))
-    with_base_demands = manifests.head_with_base_demands(head_request.tree, base.drafts)
+    with_loads_and_slos = manifests.head_with_base_loads_and_slos(head_request.tree, base.drafts)
     # No edit of a manifest can take the default SLO away, so a finding that needs it is never hidden.
-    head_with_base_demands = check_copy(with_base_demands, trial_request.with_side(default_slo=None))
+    head_with_base_loads_and_slos = check_copy(with_loads_and_slos, trial_request.with_side(default_slo=None))
     head_with_base_values = check_head_with(edits.base_values())
-    copies = EditedCopies(base_with_new_entries, head_with_base_demands, head_with_base_values)
+    copies = EditedCopies(base_with_new_entries, head_with_base_loads_and_slos, head_with_base_values)
     check_base_with = partial(_check_base_with, documented_base, load_base, check_snapshot)
     return RevisionPair(context, edits, documented_base, check_base_with, check_head_with, copies, joined)
 

@@ -23,7 +23,7 @@ from archlint.gate.file_coverage.coverage import FileCoverage
 from archlint.gate.file_coverage.notes import changed_policy, gate_notes, notes_on, notes_on_default_slo
 from archlint.gate.file_coverage.unchecked_files import verdicts_on_unread_files, verdicts_without_base
 from archlint.gate.result import ComparedEnvironments, EnvironmentResult, GateResult
-from archlint.gate.sides import input_for_base
+from archlint.gate.snapshot_inputs import input_for_base
 from archlint.gate.snapshots.base_errors import with_base_errors_corrected
 lazy from archlint.engine.reporting.advice import with_unselected_as_advice
 lazy from archlint.engine.request import Request
@@ -40,7 +40,7 @@ lazy from archlint.gate.file_coverage.broken_manifests import (
     without_broken_manifests,
 )
 lazy from archlint.gate.file_coverage.deployment_files import with_deployment_files
-lazy from archlint.gate.file_coverage.steps import with_steps
+lazy from archlint.gate.file_coverage.next_steps import with_steps
 lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 lazy from archlint.gate.suppression.suggested_ignores import with_hints
 
@@ -49,20 +49,20 @@ def compare_revisions(context: GateContext[Revision]) -> GateResult:
     """Compare the head with the base in all environments, and return a result in which only new findings count."""
     sources = context.sources  # stage 1 leaves out the broken ones
     # 1. Compare the environment that an audit reads. `environment.py` has the stages of each comparison.
-    context, default, set_aside, corrections = _compare_default(context)
+    context, default, unchecked, corrections = _compare_default(context)
     # 2. Compare the other environments that the change touches, and merge the results.
     # 3. Give each changed deployment file a verdict.
     if context.revision.commit and any(map(is_live, (*default.base.sources, *context.sources))):
         environments = compare_environments(default, context, _compare_and_try_fixes, _baselined(context.baselines))
         result = with_deployment_files(merge(environments, context.sources), environments, context)
-        set_aside += tuple(_verdicts_with_base_files(environments, context))
+        unchecked += tuple(_verdicts_with_base_files(environments, context))
     else:
         environments = ComparedEnvironments(default, default, results=(default,), unchecked=default.unchecked)
         result = GateResult(default.report, default.summary, verdicts_without_base(default.report, context))
     # 4. Add the files that no system reads, and those whose edits were not followed to the end or raise questions.
     coverage = FileCoverage(result.files)
     coverage = coverage.add_if_absent(verdicts_on_unread_files(default, context, coverage.files))
-    coverage = coverage.override((*environments.unchecked, *set_aside)).override(environments.primary.unanswered)
+    coverage = coverage.override((*environments.unchecked, *unchecked)).override(environments.primary.unanswered)
     result = result._replace(files=coverage.verdicts, report=result.report.with_notes(notes_on(coverage.verdicts)))
     # 5. Say how the change alters the way in which it and later changes are checked.
     result = _with_configuration_changes(result, default, context)
@@ -187,8 +187,8 @@ def _with_configuration_changes(
 
 def _with_other_systems(result: GateResult, default: EnvironmentResult, request: Request) -> GateResult:
     report = with_others_named(result.report, request.others, default.needed)
-    if result.other_productions and request.others.read:
-        names = listed_names(pair.name for pair in result.other_productions)
+    if result.additional_environments and request.others.read:
+        names = listed_names(pair.name for pair in result.additional_environments)
         report = report.with_notes(
             [Note(f"checked {names} without other systems, which only the main production environment links to")]
         )

@@ -14,7 +14,7 @@ lazy from archlint.engine.configuration.settings import SettingsOf
 lazy from archlint.engine.registry.registry import Registry
 lazy from archlint.engine.request import Request
 lazy from archlint.engine.suppression.baseline import Baseline
-lazy from archlint.files.inventory import ProductionPair
+lazy from archlint.files.inventory import EnvironmentPair
 lazy from archlint.files.revision import Difference, Revision
 
 _Base_co = TypeVar("_Base_co", bound="Difference", covariant=True)
@@ -54,16 +54,16 @@ class GateContext(Generic[_Base_co]):
     @property
     def is_primary(self) -> bool:
         """Return whether the primary environment is compared. Manifests and code only describe that one."""
-        return all(pair.is_first for pair in self.request.side.productions)
+        return all(pair.is_primary for pair in self.request.side.environments)
 
     def with_input(self, request: Request, sources: Sequence[Source]) -> GateContext[_Base_co]:
         """Return the context for another request and other manifests, with the same base."""
         return self._copy(self.revision, request, sources)
 
-    def for_environments(self, pairs: Sequence[ProductionPair], sources: Sequence[Source]) -> GateContext[_Base_co]:
+    def for_environments(self, pairs: Sequence[EnvironmentPair], sources: Sequence[Source]) -> GateContext[_Base_co]:
         """Return the context that compares these environments, or the default one if there are none."""
-        request = self.request.with_side(productions=tuple(pairs))
-        if not all(pair.is_first for pair in pairs):
+        request = self.request.with_side(environments=tuple(pairs))
+        if not all(pair.is_primary for pair in pairs):
             # `--set` and `--scale-load` are about the primary environment.
             request = replace(request, allow_empty=True, overrides=(), scale_load=None)
         return self.with_input(request, sources)

@@ -18,7 +18,7 @@ from archlint.gate.explaining import explained
 from archlint.gate.file_coverage.notes import existing_notes
 from archlint.gate.head_findings import HeadFindings, compare
 from archlint.gate.result import EnvironmentResult
-from archlint.gate.sides import input_for_base
+from archlint.gate.snapshot_inputs import input_for_base
 from archlint.gate.summary import summarise
 from archlint.gate.suppression.new_ignores import ChangeSuppressions
 lazy from archlint.engine.findings.other_systems import UnreadSystem

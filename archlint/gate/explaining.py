@@ -7,9 +7,9 @@ from archlint.engine.findings.results import FindingRemark, ReportedFinding, wit
 from archlint.gate.deciding.reasons import documented_risks_of
 from archlint.plugin import WARNING
 lazy from archlint.gate.attribution.rollback_advice import with_rollback, with_rollback_of_edited_key
+lazy from archlint.gate.blast_radius.remarks import remarks_on
 lazy from archlint.gate.deciding.new_findings import NewFindings
 lazy from archlint.gate.revision_pair import RevisionPair
-lazy from archlint.gate.spread.remarks import remarks_on
 
 
 def explained(finding: ReportedFinding, new_findings: NewFindings) -> ReportedFinding:

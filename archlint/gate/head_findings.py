@@ -26,7 +26,7 @@ lazy from archlint.gate.change_checks.stopped_services import stopped_services
 lazy from archlint.gate.code.review import review_code
 lazy from archlint.gate.context import GateContext
 lazy from archlint.gate.revision_pair import RevisionPair
-lazy from archlint.gate.sides import SnapshotInput
+lazy from archlint.gate.snapshot_inputs import SnapshotInput
 lazy from archlint.gate.suppression.existing_suppressions import with_existing_suppressions
 lazy from archlint.gate.suppression.one_edit import with_joined_findings
 

@@ -21,7 +21,7 @@ lazy from archlint.common.notes import Note
 lazy from archlint.engine.findings.code_notes import CodeNote
 lazy from archlint.engine.findings.listed_edits import ListedEdit
 lazy from archlint.engine.findings.other_systems import UnreadSystem
-lazy from archlint.files.inventory import ProductionPair
+lazy from archlint.files.inventory import EnvironmentPair
 lazy from archlint.files.revision import Revision
 lazy from archlint.gate.request import GateOptions
 lazy from archlint.gate.revision_pair import RevisionPair
@@ -71,7 +71,7 @@ class EnvironmentResult:
         return [note for note in self.report.note_records if note not in self.summary.base_notes]
 
 
-AdditionalResult = tuple["ProductionPair", EnvironmentResult]
+AdditionalResult = tuple["EnvironmentPair", EnvironmentResult]
 
 
 class ComparedEnvironments(NamedTuple):
@@ -85,7 +85,7 @@ class ComparedEnvironments(NamedTuple):
     """The primary result, and the additional ones that have no manifest errors."""
     unchecked: tuple[FileVerdict, ...]
     """The `unchecked` files of every comparison that was made."""
-    pairs: tuple[ProductionPair, ...] = ()
+    pairs: tuple[EnvironmentPair, ...] = ()
     """The environments that `default` hasn't compared, whether the change touches them or not."""
     additional: tuple[AdditionalResult, ...] = ()
     """What the additional environments contribute. A removed one only reports what is lost."""
@@ -99,8 +99,8 @@ class GateResult(NamedTuple):
     report: Report
     summary: ChangeSummary
     files: tuple[FileVerdict, ...] = ()
-    displaced: tuple[ProductionPair, ...] = ()
-    other_productions: tuple[ProductionPair, ...] = ()
+    primary_overrides: tuple[EnvironmentPair, ...] = ()
+    additional_environments: tuple[EnvironmentPair, ...] = ()
     unread_deletions: tuple[Edit, ...] = ()
     switched_off: tuple[str, ...] = ()
 
@@ -115,8 +115,8 @@ def build_report(result: GateResult, revision: Revision, options: GateOptions) -
         no_longer_judged=fields.pop("no_longer_checked"),
         **fields,
         files=result.files,
-        displaced=result.displaced,
-        other_productions=result.other_productions,
+        primary_overrides=result.primary_overrides,
+        additional_environments=result.additional_environments,
         unread_deletions=result.unread_deletions,
         switched_off=result.switched_off,
         is_same=is_same,

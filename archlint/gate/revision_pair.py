@@ -37,7 +37,7 @@ class EditedCopies(NamedTuple):
 
     base_with_head_entries: RevisionSnapshot | None = None
     """The documented base, with the entries of flows that the head guesses."""
-    head_with_base_demands: RevisionSnapshot | None = None
+    head_with_base_loads_and_slos: RevisionSnapshot | None = None
     """The head with the loads, objectives and limits that the change removes from a live manifest."""
     head_with_base_values: RevisionSnapshot | None = None
     """The head with the base value of each manifest field that the change deletes or relaxes."""

@@ -19,7 +19,7 @@ from archlint.gate.comparison import compare_revisions
 from archlint.gate.context import GateContext
 from archlint.gate.request import GateOptions, GateRequest
 from archlint.gate.result import GateResult, build_report
-from archlint.gate.sides import request_for_head
+from archlint.gate.snapshot_inputs import request_for_head
 from archlint.plugin import WARNING
 lazy from archlint.engine.configuration.settings import SettingsOf
 lazy from archlint.engine.findings.results import Report

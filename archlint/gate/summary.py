@@ -17,7 +17,7 @@ from archlint.gate.deciding.reasons import RAISES_STAKES, REACHES_MORE_FLOWS, on
 from archlint.gate.result import ChangeSummary
 from archlint.gate.suppression.waiver_dates import WaiverDates
 from archlint.plugin import WARNING
-lazy from archlint.gate.deciding.strain import Strain
+lazy from archlint.gate.deciding.capacity_pressure import CapacityPressure
 lazy from archlint.gate.head_findings import HeadFindings
 lazy from archlint.gate.revision_pair import RevisionPair
 
@@ -115,18 +115,18 @@ def _fixed_findings(head: HeadFindings, revealed: Sequence[ReportedFinding]) -> 
     by_component = _by_component(replacements, change)
     # Findings on the change itself are left out, because `is_fixed` has already considered their weakenings.
     risks = [finding for finding in replacements if finding.code not in change.codes_of_changes]
-    strain_in = cache(lambda system: Strain(change.causes(system), risks))
+    pressure_in = cache(lambda system: CapacityPressure(change.causes(system), risks))
     for finding in repaired:
         pair = change.matching.pair_of(finding)
-        strain = strain_in(pair.name)
+        pressure = pressure_in(pair.name)
         nearby = (
             *by_component[pair.name, finding.component],
             *by_component[pair.name, pair.renamed(finding.component)],
         )
         is_replaced = any(
-            other.severity >= finding.severity and not strain.separates(other, finding) for other in nearby
+            other.severity >= finding.severity and not pressure.separates(other, finding) for other in nearby
         )
-        if not is_replaced and not strain.hides(finding, pair):
+        if not is_replaced and not pressure.hides(finding, pair):
             yield finding
 
 

@@ -67,7 +67,7 @@ def report_of_unrelated_change(gate: GateRequest) -> Report | None:
         return None
     if not _settings_load(request, revision, configurations):
         return None
-    # A full run sets broken manifests aside, unless it has no other. The smallest is the quickest to validate.
+    # A full run skips broken manifests, unless it has no other. The smallest is the quickest to validate.
     by_size = sorted(own_manifests, key=lambda manifest: len(manifest.content))
     has_valid_manifest = any(_is_valid(manifest, request, revision) for manifest in by_size)
     if not has_valid_manifest or changes_code(revision, own_manifests, request):

@@ -14,8 +14,8 @@ from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.trials import LinkedManifests
 from archlint.files.discovery import Source
-from archlint.files.inventory import ProductionPair
-from archlint.gate.sides import both_sides
+from archlint.files.inventory import EnvironmentPair
+from archlint.gate.snapshot_inputs import base_and_head_inputs
 from archlint.queries.bottlenecks import CapacityLimit
 from archlint.queries.cost_change import Bill, CostChange, bill_of
 from archlint.queries.headroom import MAX_MULTIPLE, headroom
@@ -60,7 +60,7 @@ def flow_and_cost_changes(request: Request, since: Since) -> FlowAndCostChanges:
 
     Flows come only from the first production environment, whose load the manifest declares.
     """
-    base, head = both_sides(request.with_side(productions=since.displaced))
+    base, head = base_and_head_inputs(request.with_side(environments=since.primary_overrides))
     before = _analyse_revision(*base, cut_off=())
     after = _analyse_revision(*head, since.cut_off)
     before = _with_new_names(before, since.edits)
@@ -73,7 +73,7 @@ def flow_and_cost_changes(request: Request, since: Since) -> FlowAndCostChanges:
         if all(revision.is_whole or system in revision.bills for revision in (before, after)):
             change = FlowChange(summary.slo.flow, before.flows.get(key), after.flows.get(key))
             flows.append(_without_false_saving(change, costs.get(system)))
-    other_environments = (_cost_of_production(request, pair) for pair in since.other_productions)
+    other_environments = (_cost_of_production(request, pair) for pair in since.additional_environments)
     return FlowAndCostChanges(tuple(flows), (*costs.values(), *filter(None, other_environments)))
 
 
@@ -112,13 +112,13 @@ def _new_names(
     return names
 
 
-def _cost_of_production(request: Request, pair: ProductionPair) -> CostChange | None:
+def _cost_of_production(request: Request, pair: EnvironmentPair) -> CostChange | None:
     """Return the cost change in another production environment, or None if its head manifest can't be read."""
     plain_request = replace(request, allow_empty=True, overrides=(), scale_load=None)
-    base, head = both_sides(plain_request.with_side(productions=(pair,)))
+    base, head = base_and_head_inputs(plain_request.with_side(environments=(pair,)))
     empty_bill = Bill(0, 0, {}, ())
-    before = empty_bill if pair.before is None else _bill(*base, pair.manifests)
-    after = empty_bill if pair.after is None else _bill(*head, pair.manifests)
+    before = empty_bill if pair.base is None else _bill(*base, pair.manifests)
+    after = empty_bill if pair.head is None else _bill(*head, pair.manifests)
     return None if after is None else CostChange(pair.name, before, after)
 
 

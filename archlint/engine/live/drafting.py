@@ -12,7 +12,7 @@ from archlint.engine.live.from_field import empty_folder_problems, read_from_fie
 from archlint.engine.live.joining import JoinedManifest
 from archlint.engine.request import FromFiles, Request
 from archlint.files.errors import UsageError
-from archlint.files.inventory import ProductionPair
+from archlint.files.inventory import EnvironmentPair
 from archlint.files.log import debug
 from archlint.importers.drafting.flows import SYSTEM_OBJECTIVE
 from archlint.importers.importing import Imported, SourceRequest
@@ -82,7 +82,7 @@ def _files_of_production(manifest: Document, request: Request) -> FromFiles:
     pair = _pair_of(manifest, request)
     if pair is None:
         return request.from_files or _files_named_by_from(manifest, request)
-    name = pair.before if request.is_base else pair.after
+    name = pair.base if request.is_base else pair.head
     if name is None:
         return FromFiles((), None, Choice())
     files = request.from_files or _files_named_by_from(manifest, request)
@@ -91,15 +91,15 @@ def _files_of_production(manifest: Document, request: Request) -> FromFiles:
     return replace(files, choice=choose_production(files.choice, name, pair.names))
 
 
-def _pair_of(manifest: Document, request: Request) -> ProductionPair | None:
-    """Return the pair of productions (before and after) that the request compares for the manifest, or None."""
-    return next((pair for pair in request.side.productions if manifest.name in pair.manifests), None)
+def _pair_of(manifest: Document, request: Request) -> EnvironmentPair | None:
+    """Return the pair of environments (base and head) that the request compares for the manifest, or None."""
+    return next((pair for pair in request.side.environments if manifest.name in pair.manifests), None)
 
 
 def _is_further_production(manifest: Document, request: Request) -> bool:
     """Return whether the request reads a production after the first, to which the manifest's load does not apply."""
     pair = _pair_of(manifest, request)
-    return pair is not None and not pair.is_first
+    return pair is not None and not pair.is_primary
 
 
 def _files_named_by_from(manifest: Document, request: Request) -> FromFiles:

@@ -8,7 +8,7 @@ from archlint.analysis.requests.units import starts_of, units_of
 from archlint.engine.findings.results import Edit
 from archlint.engine.questions.specific import flows_behind, is_risky_write
 from archlint.gate.deciding.reasons import documented_risks_of
-from archlint.gate.diff.effects import may_raise_questions, strain_of
+from archlint.gate.diff.effects import may_raise_questions, pressure_of
 from archlint.gate.diff.owners import owner_of
 from archlint.system.elements import Call, Component, Consume, Element, Flow, Path, Send, System
 lazy from archlint.gate.diff.fields import ChangedField
@@ -65,7 +65,7 @@ def _affected_by(element: Element, edit: ChangedField) -> Iterator[Element]:
     if isinstance(element, Component):
         yield from _with_links(element)
         yield from (edge.item for edge in element.incoming)
-        if edit.either.is_whole or strain_of(edit) == "load":
+        if edit.either.is_whole or pressure_of(edit) == "load":
             yield from _downstream_of([element], element.system)
     elif isinstance(element, Consume):
         yield from filter(None, [element.topic])

@@ -334,7 +334,7 @@ class CauseFinder:
         if is_on_deployed_object:  # a trial only reverts manifest fields, which its check doesn't read
             return list(self._edits_on_lines(places)) or nearby
         # If an existing finding now affects more flows, suspect the edited links first.
-        if link_routes := self.reverting.routes_of_spread(finding):
+        if link_routes := self.reverting.routes_to_newly_affected(finding):
             link_edits = [edit for edit, routes in self._routes_by_edit.items() if link_routes.intersection(routes)]
             nearby = link_edits or nearby
 

@@ -75,7 +75,7 @@ class RevertTrials:
         affected_in = partial(self._matching.newly_affected_in, finding=finding)
         return affected_in(reverted.analyses) < affected_in(unchanged.analyses)
 
-    def routes_of_spread(self, finding: ReportedFinding) -> set[Route]:
+    def routes_to_newly_affected(self, finding: ReportedFinding) -> set[Route]:
         """If an existing finding affects new flows, return the routes whose edits may be the reason.
 
         These are the links to and from its component, and their routing fields such as `to` and `required`.

@@ -48,14 +48,14 @@ def _changed_file_in(part: str, changed: Sequence[str]) -> str:
 def _removed_facts(change: RevisionPair) -> list[tuple[str, str, str, LessStated]]:
     """Return the manifest, system, file and subject for each live manifest whose removed facts hide findings.
 
-    The facts are loads, SLOs and limits, which `head_with_base_demands` puts back into the head.
+    The facts are loads, SLOs and limits, which `head_with_base_loads_and_slos` puts back into the head.
     """
-    if (with_base_demands := change.copies.head_with_base_demands) is None:
+    if (with_loads_and_slos := change.copies.head_with_base_loads_and_slos) is None:
         return []
-    hidden = _hidden_findings(change, with_base_demands)
+    hidden = _hidden_findings(change, with_loads_and_slos)
     report = change.head.report
     removed = []
-    for name, draft in with_base_demands.drafts.items():
+    for name, draft in with_loads_and_slos.drafts.items():
         system = system_of(draft)
         messages = tuple(finding.message for finding in hidden if finding.system == system)
         is_broken = name in report.sources and system not in report.scope.systems
@@ -64,11 +64,11 @@ def _removed_facts(change: RevisionPair) -> list[tuple[str, str, str, LessStated
     return removed
 
 
-def _hidden_findings(change: RevisionPair, with_base_demands: RevisionSnapshot) -> list[ReportedFinding]:
+def _hidden_findings(change: RevisionPair, with_loads_and_slos: RevisionSnapshot) -> list[ReportedFinding]:
     """Return the warnings and errors that vanish, or become info, without the facts that the change removes."""
     # A rewritten manifest has lost its ignore comments, so take the suppressed findings from the base revision.
     suppressed = {finding.fingerprint for finding in change.base.report.findings if finding.suppressed}
-    matching = change.match(with_base_demands, change.head)
+    matching = change.match(with_loads_and_slos, change.head)
     info_fingerprints = (
         finding.fingerprint for finding in change.head.report.findings if finding.severity < Severity.WARNING
     )
@@ -79,7 +79,7 @@ def _hidden_findings(change: RevisionPair, with_base_demands: RevisionSnapshot) 
         if finding.harm and finding.severity >= Severity.WARNING and finding.fingerprint not in suppressed
     )
     # An orphan is a component that no file deploys. Deleting it from the manifest hides no risk.
-    deleted_orphans = with_base_demands.orphans - change.head.orphans
+    deleted_orphans = with_loads_and_slos.orphans - change.head.orphans
     return sorted((finding for finding in hidden if finding.component not in deleted_orphans), key=by_urgency)
 
 

@@ -8,7 +8,7 @@ from archlint.analysis.load.consumers import has_no_instances, is_stopped
 from archlint.analysis.load.topics.senders import OUTSIDE_PRODUCERS, senders_of
 from archlint.analysis.requests.links import links_from
 from archlint.common.phrases import listed
-from archlint.gate.change_checks.lost_ends import component_now, name_in, run_at_link, systems_around
+from archlint.gate.change_checks.lost_links import head_counterpart, name_in, run_at_link, systems_around
 from archlint.production.edited_fields import UNCONSUMED
 from archlint.system.elements import Caller, Component, Consume, Publish, System, Topic
 lazy from archlint.engine.findings.results import ReportedFinding
@@ -84,20 +84,20 @@ def _current_topics_of_links(
         if publish.topic is not None and _is_read(publish.topic):
             yield from ((publish, topic) for topic in _topics_instead(publish, pair, systems))
     for consume in base.consumes:
-        topic = component_now(consume.topic, pair, systems) if consume.topic else None
+        topic = head_counterpart(consume.topic, pair, systems) if consume.topic else None
         if isinstance(topic, Topic) and not has_no_instances(consume):
             yield consume, topic
 
 
 def _topics_instead(publish: Publish, pair: SystemPair, systems: _Systems) -> list[Topic]:
     """Return the new topics that replace a removed publish, or [] if any of them has a consumer."""
-    publisher = component_now(publish.publisher, pair, systems)
+    publisher = head_counterpart(publish.publisher, pair, systems)
     if not isinstance(publisher, Caller) or publish.topic is None:
         return []
     topics = [other.topic for other in publisher.publishes if other.topic]
-    base_topics = [component_now(base.topic, pair, systems) for base in publish.publisher.publishes if base.topic]
+    base_topics = [head_counterpart(base.topic, pair, systems) for base in publish.publisher.publishes if base.topic]
     added = [topic for topic in topics if topic not in base_topics]
-    if component_now(publish.topic, pair, systems) in topics or any(map(_is_read, added)):
+    if head_counterpart(publish.topic, pair, systems) in topics or any(map(_is_read, added)):
         return []
     return added
 

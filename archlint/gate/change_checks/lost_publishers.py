@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from archlint.common.phrases import listed
 from archlint.engine.findings.between_systems import full_name, owner_of
 from archlint.engine.findings.fingerprint import COMPONENT, Route
-from archlint.gate.change_checks.lost_ends import component_now, run_at_link
+from archlint.gate.change_checks.lost_links import head_counterpart, run_at_link
 from archlint.gate.matching.systems import SystemPair
 from archlint.production.edited_fields import UNPUBLISHED
 from archlint.system.elements import Consume, System, Topic
@@ -36,7 +36,7 @@ def _runs_on_abandoned_topics(
     base = joined.base.workspace.systems.get(pair.base_name)
     base_publishes = {publish.topic: publish for publish in base.publishes} if base else {}
     systems = joined.head.workspace.systems
-    head_topic_by_base = {topic: component_now(topic, pair, systems) for topic in base_publishes if topic}
+    head_topic_by_base = {topic: head_counterpart(topic, pair, systems) for topic in base_publishes if topic}
     published_now = _published_topics(systems.get(pair.name))
     newly_published = [topic for topic in published_now if topic not in head_topic_by_base.values()]
 

@@ -11,7 +11,7 @@ from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import COMPONENT, fingerprint
 from archlint.engine.findings.places import route_of
 from archlint.engine.live.links.deployed_backends import guessed_flows
-from archlint.gate.change_checks.lost_ends import name_in, systems_around
+from archlint.gate.change_checks.lost_links import name_in, systems_around
 from archlint.gate.change_checks.runs import ChangeCheckRun, line_origin, run_change_checks
 from archlint.manifest.origins import origins_of
 from archlint.production.edited_fields import STOPPED, EditedField

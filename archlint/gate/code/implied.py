@@ -12,9 +12,9 @@ from archlint.gate.snapshots.rewriting import FieldLocation, Rewrite
 from archlint.gate.snapshots.values import FieldValue, field_at
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.source_code.citations.name_hints import has_hint, name_hints_of
 from archlint.source_code.citations.numbers import declared_numbers, is_declared_as, replacement
 from archlint.source_code.citations.safeguards import cut_of
-from archlint.source_code.citations.signs import has_sign, signs_of
 lazy from archlint.manifest.text.problems import Path
 lazy from archlint.production.cited_code import CodeEdit
 lazy from archlint.source_code.citations.touched import CodeVerdict, EditedCitation
@@ -91,7 +91,7 @@ def _removed_safeguards(touched: EditedCitation, field: FieldValue) -> Iterator[
         path = safeguard.path
         # If the code drops a count, a library's unknown default applies, and not the worst value.
         is_count = type(worst) is int
-        is_in_cited_code = safeguard is field or has_sign(touched.followed.old.signature, signs_of(path))
+        is_in_cited_code = safeguard is field or has_hint(touched.followed.old.signature, name_hints_of(path))
         if is_count or not is_in_cited_code:
             continue
         removal = cut_of(touched.followed, path, safeguard.data, is_on_call=owner.kind in _CALLING)

@@ -138,7 +138,7 @@ def report_unchecked_citations(
             else:
                 # Suggest an `origins` line for whatever code is now at the cited line numbers.
                 by_line_only = replace(lost.value.citation, fingerprint="")
-                span = cited_span(manifests.code.after(lost.file.path), by_line_only)
+                span = cited_span(manifests.code.head_files(lost.file.path), by_line_only)
                 line = confirming_line(
                     lost.value, [NewPlace(lost.value, span)], head_field, base, manifests.now_citing(head_field)
                 )

@@ -71,7 +71,7 @@ class FixedFindings:
     def _was_checked_again(self, gone: ReportedFinding, system: str) -> bool:
         """Return whether the finding's check could evaluate as much in the head as in the base."""
         report = self._change.head.report
-        if system not in report.scope.systems or gone.fingerprint in self._gone_with_removed_demands:
+        if system not in report.scope.systems or gone.fingerprint in self._gone_with_removed_loads_and_slos:
             return False
         if any(fault.name == gone.code for fault in report.faults):
             return False
@@ -130,11 +130,11 @@ class FixedFindings:
         )
 
     @cached_property
-    def _gone_with_removed_demands(self) -> set[str]:
+    def _gone_with_removed_loads_and_slos(self) -> set[str]:
         """Return the fingerprints of base findings that would remain if the manifest kept the removed facts."""
-        if self._change.copies.head_with_base_demands is None:
+        if self._change.copies.head_with_base_loads_and_slos is None:
             return set()
-        matching = self._change.match(self._change.documented_base, self._change.copies.head_with_base_demands)
+        matching = self._change.match(self._change.documented_base, self._change.copies.head_with_base_loads_and_slos)
         return {finding.fingerprint for finding in matching.base_finding_of.values()}
 
     @cached_property

@@ -14,9 +14,9 @@ from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.worsened_findings import AcceptedLevel
 from archlint.gate.deciding.reasons import NotNewReason, documented_risks_of, why_not_new
 from archlint.plugin import WARNING
+lazy from archlint.gate.blast_radius.newly_affected import Affected
 lazy from archlint.gate.revision_pair import RevisionPair
 lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
-lazy from archlint.gate.spread.newly_affected import Affected
 
 SUPPRESSOR_NAME = "new-since"
 

@@ -17,12 +17,12 @@ _NOTABLE_GROWTH = 2
 def has_more_at_stake(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether its component's load more than doubles, or its messages now lead to another harmful write."""
     base_finding = change.matching_as_written.base_finding_of[finding.fingerprint]
-    base_load, base_writes = _stakes(base_finding, change.base.analyses)
-    load, writes = _stakes(finding, change.head.analyses)
+    base_load, base_writes = _load_and_writes(base_finding, change.base.analyses)
+    load, writes = _load_and_writes(finding, change.head.analyses)
     return has_worsened(load, base_load, tolerance=_NOTABLE_GROWTH) or writes > base_writes
 
 
-def _stakes(finding: ReportedFinding, analyses: Analyses) -> tuple[float | None, int]:
+def _load_and_writes(finding: ReportedFinding, analyses: Analyses) -> tuple[float | None, int]:
     """Return the peak load of the finding's component, and the harmful writes of the consumers of its publish."""
     system = analyses.systems.get(finding.system)
     component = system.components.get(finding.component) if system else None

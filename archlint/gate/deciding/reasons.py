@@ -241,7 +241,7 @@ def _follows_from_lost_part(finding: ReportedFinding, change: RevisionPair) -> b
     is_about_the_change = finding.code in change.codes_of_changes
     if is_about_the_change:
         # An object only seems removed if its file has moved to a folder that isn't read.
-        return finding.is_removed and coverage.has_moved_aside(finding.file)
+        return finding.is_removed and coverage.is_moved_and_skipped(finding.file)
     return bool(coverage.lost) and all(map(coverage.follows_from_lost, change.causes(finding.system).suspects(finding)))
 
 

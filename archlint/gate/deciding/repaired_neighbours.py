@@ -7,7 +7,7 @@ from functools import cache
 
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.running.worse import has_worsened
-from archlint.gate.diff.effects import effect_of, strain_of
+from archlint.gate.diff.effects import effect_of, pressure_of
 from archlint.gate.diff.fields import ChangedField
 from archlint.plugin import Known, Trait
 lazy from archlint.analysis.analyses import Analyses
@@ -101,7 +101,7 @@ def _takes_anything_away(field: ChangedField) -> bool:
     effect = effect_of(field)
     # A higher capacity or availability counts as a relaxed value, because it clears findings.
     is_loss = effect is not None and effect.kind not in ("eased", "raised")
-    return is_loss or any(strain_of(value) or _leaves_a_zone(value) for value in field.leaves())
+    return is_loss or any(pressure_of(value) or _leaves_a_zone(value) for value in field.leaves())
 
 
 def _leaves_a_zone(field: ChangedField) -> bool:
@@ -114,7 +114,7 @@ def _leaves_a_zone(field: ChangedField) -> bool:
 def _adds_redundancy_or_capacity(field: ChangedField) -> bool:
     """Return whether undoing the edit would lower a capacity or a count, or weaken a failover, fallback or replica."""
     undone = ChangedField(field.route, field.head, field.base, field.head_location, field.base_location)
-    if any(strain_of(value) == "capacity" for value in (undone, *undone.leaves())):
+    if any(pressure_of(value) == "capacity" for value in (undone, *undone.leaves())):
         return True
     effect = effect_of(undone)
     return effect is not None and effect.kind == "weakened" and not _REDUNDANCY.isdisjoint(field.route[2:])

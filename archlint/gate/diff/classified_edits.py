@@ -22,7 +22,7 @@ lazy from archlint.gate.matching.successors import Successor, Successors
 lazy from archlint.gate.request import GateOptions
 
 _CALLER_SPECIFIC_KEYS = frozenset({"in", "share", "per_request", "pool"})
-"""These fields of a link depend on the other work of its holder, so they do not move with it."""
+"""These fields of a link depend on the other work of its source, so they do not move with it."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,4 +1,4 @@
-"""Finds the parts of production that a change hides from archlint: they are now unread, or set aside."""
+"""Finds the parts of production that a change hides from archlint: they are now unread, or skipped."""
 
 from __future__ import annotations
 
@@ -104,7 +104,7 @@ class CoverageDiff:
         file = self._file(unread.path)
         return bool(file.deleted) and not file.replaced
 
-    def has_moved_aside(self, name: str) -> bool:
+    def is_moved_and_skipped(self, name: str) -> bool:
         """Return whether a deleted file has an exact copy in a part that is no longer read."""
         file = self._file(name)
         inside = (other for other in self._changed for part in self.lost if f"{other}/".startswith(f"{part.path}/"))
@@ -197,8 +197,10 @@ class CoverageDiff:
     def _newly_skipped(self) -> list[Entry]:
         """Return the parts that only the head skips, such as tests or staging, or [] if nothing has vanished."""
         known = {(entry.path, entry.role, entry.environment) for entry in self._base_inventory.entries}
-        aside = (entry for entry in self._head_inventory.entries if entry.role not in _HARMLESS_ROLES)
-        return [entry for entry in aside if (entry.path, entry.role, entry.environment) not in known and self.vanished]
+        skipped = (entry for entry in self._head_inventory.entries if entry.role not in _HARMLESS_ROLES)
+        return [
+            entry for entry in skipped if (entry.path, entry.role, entry.environment) not in known and self.vanished
+        ]
 
     def _is_unexpectedly_skipped(self, skipped: Entry) -> bool:
         """Return whether a part that is now skipped as another environment looked like production before the change.
@@ -220,23 +222,23 @@ class CoverageDiff:
         was_named_in_text = _count_word(environment, "\n".join(self._file(skipped.path).base)) > 0
         return not was_named_in_text
 
-    def _was_named_after_environment(self, aside: Entry) -> bool:
+    def _was_named_after_environment(self, skipped: Entry) -> bool:
         """Return whether every vanished component was already named after the skipped entry's environment.
 
         An example is `wiki-dev` for `dev`. It only counts if the base didn't recognise that environment yet.
         """
-        name = aside.environment
+        name = skipped.environment
         return (
             bool(name)
             and name not in self._base_inventory.environments
             and all(_count_word(name, vanished_name) for vanished_name in self.vanished)
         )
 
-    def _names_environment_more_often(self, aside: Entry) -> bool:
+    def _names_environment_more_often(self, skipped: Entry) -> bool:
         """Return whether the entry's file mentions its environment more often than in the base."""
-        file = self._file(aside.path)
-        return _count_word(aside.environment, "\n".join(file.head)) > _count_word(
-            aside.environment, "\n".join(file.base)
+        file = self._file(skipped.path)
+        return _count_word(skipped.environment, "\n".join(file.head)) > _count_word(
+            skipped.environment, "\n".join(file.base)
         )
 
     def _skipped_move_targets(self) -> Iterator[Entry]:
@@ -313,11 +315,11 @@ def _has_moved(deleted: ChangedFile, others: Iterable[ChangedFile]) -> bool:
     return any(len(lines.intersection(file.head)) >= _MOVED_SHARE * len(lines) for file in others)
 
 
-def _with_reason(aside: Entry) -> Entry:
-    """Return a set-aside entry with a reason and advice for the user."""
-    description = f"the '{aside.environment}' environment" if aside.environment else aside.role.replace("-", " ")
+def _with_reason(skipped: Entry) -> Entry:
+    """Return a skipped entry with a reason and advice for the user."""
+    description = f"the '{skipped.environment}' environment" if skipped.environment else skipped.role.replace("-", " ")
     advice = "if it is production, name it accordingly or first list it under `roles` in the configuration"
-    return replace(aside, reason=f"it is skipped as {description}", advice=advice)
+    return replace(skipped, reason=f"it is skipped as {description}", advice=advice)
 
 
 def _count_word(name: str, text: str) -> int:

@@ -1,4 +1,4 @@
-"""Looks up the effect of a manifest edit: a weaker safeguard, a relaxed demand, a deleted fact, or none."""
+"""Looks up the effect of a manifest edit: a weaker safeguard, a relaxed load or SLO, a deleted fact, or none."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def effect_of(change: ChangedField) -> EditEffect | None:
     return EditEffect(row.kind, row.name) if row else None
 
 
-def strain_of(change: ChangedField) -> str | None:
+def pressure_of(change: ChangedField) -> str | None:
     """Return "capacity" if the edit of a single value lowers one, "load" if it raises one, and otherwise None."""
     rows = _fitting_rows(*_owner_and_keys(change), _level(change.base), _level(change.head))
     return next((row.name for row in rows if row.kind == "strained"), None)

@@ -9,7 +9,7 @@ from archlint.common.records import replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.files.activity import Activity
 from archlint.files.discovery import Source
-from archlint.files.inventory import ProductionPair
+from archlint.files.inventory import EnvironmentPair
 from archlint.files.live_manifests import is_live
 from archlint.files.log import debug
 from archlint.files.revision import Revision
@@ -32,11 +32,11 @@ def compare_environments(
     """Compare each environment that the change touches. `baselined` are those that a baseline names."""
     # 1. Compare the primary environment again if the two revisions chose different ones by default.
     pairs = pair_environments(default, context.revision)
-    displaced = [pair for pair in pairs if pair.is_first]
-    primary = compare(context.for_environments(displaced, context.sources)) if displaced else default
+    primary_overrides = [pair for pair in pairs if pair.is_primary]
+    primary = compare(context.for_environments(primary_overrides, context.sources)) if primary_overrides else default
     verdicts = ChangedFileVerdicts(context, default, [primary]).verdicts() if pairs else {}
     # 2. Compare the additional environments that the change touches, and the systems that it deletes.
-    touched = [pair for pair in pairs if not pair.is_first and is_touched(pair, context.revision, verdicts)]
+    touched = [pair for pair in pairs if not pair.is_primary and is_touched(pair, context.revision, verdicts)]
     compare_one = partial(_compare_one, compare, context)
     if touched and context.options.may_skip_environments:
         # Skip those that are unaffected, or equal to one that is already compared.
@@ -59,22 +59,22 @@ def compare_environments(
         unchecked=tuple(verdict for result in every_result for verdict in result.unchecked),
         pairs=tuple(pairs),
         additional=tuple(
-            (pair, result if pair.after else _only_losses(result, results, context.revision))
+            (pair, result if pair.head else _only_losses(result, results, context.revision))
             for pair, result in additional
         ),
-        read=tuple(pair.after for pair in touched if pair.after and pair not in failed),
+        read=tuple(pair.head for pair in touched if pair.head and pair not in failed),
     )
 
 
-def _compare_one(compare: Compare, context: GateContext[Revision], pair: ProductionPair) -> EnvironmentResult:
+def _compare_one(compare: Compare, context: GateContext[Revision], pair: EnvironmentPair) -> EnvironmentResult:
     sources = [source for source in context.sources if source.name in pair.manifests]
     return compare(context.for_environments([pair], sources))
 
 
 def _compare_additional(
-    pairs: Sequence[ProductionPair],
-    compare: Callable[[ProductionPair], EnvironmentResult],
-    is_unaffected: Callable[[ProductionPair], bool] | None = None,
+    pairs: Sequence[EnvironmentPair],
+    compare: Callable[[EnvironmentPair], EnvironmentResult],
+    is_unaffected: Callable[[EnvironmentPair], bool] | None = None,
 ) -> list[AdditionalResult]:
     """Compare each additional environment, except unaffected ones, and tell the progress line which one it is."""
     results = []
@@ -96,7 +96,7 @@ def _deleted_systems(
     """Yield a comparison with an empty environment for each live manifest that the change deletes."""
     for manifest in vanished:
         if is_live(manifest) and not context.revision.now.has(manifest.name):
-            pair = ProductionPair((manifest.name,), before="", after=None)  # "" is the default environment
+            pair = EnvironmentPair((manifest.name,), base="", head=None)  # "" is the default environment
             yield pair, compare(context.for_environments([pair], [manifest]))
 
 

@@ -13,7 +13,7 @@ from functools import cached_property
 
 from archlint.common.records import replace
 from archlint.files.errors import UsageError
-from archlint.files.inventory import Contents, ProductionPair
+from archlint.files.inventory import Contents, EnvironmentPair
 from archlint.files.log import debug
 from archlint.files.revision import Revision
 from archlint.gate.context import GateContext
@@ -39,7 +39,7 @@ class EqualEnvironments:
 
     def __init__(
         self,
-        compare: Callable[[ProductionPair], EnvironmentResult],
+        compare: Callable[[EnvironmentPair], EnvironmentResult],
         context: GateContext[Revision],
         baselined: Collection[str],
     ) -> None:
@@ -49,10 +49,10 @@ class EqualEnvironments:
         self._originals: list[_SharedResult] = []
         self._has_seen_mismatch = False
 
-    def compare(self, pair: ProductionPair) -> EnvironmentResult:
+    def compare(self, pair: EnvironmentPair) -> EnvironmentResult:
         """Compare an environment, or reuse the result of an earlier one whose objects only differ in its name."""
         is_baselined = any(is_same_production(name, pair.name) for name in self._baselined)
-        is_added_removed_or_renamed = pair.before != pair.after
+        is_added_removed_or_renamed = pair.base != pair.head
         if is_added_removed_or_renamed or self._has_seen_mismatch or is_baselined:
             return self._compare(pair)
         original = next((original for original in self._originals if original.may_be_like(pair)), None)
@@ -69,7 +69,7 @@ class EqualEnvironments:
 class _SharedResult:
     """An environment that was compared. Its methods take the pair of a later one, which may be a copy of it."""
 
-    def __init__(self, pair: ProductionPair, comparison: EnvironmentResult, context: GateContext[Revision]) -> None:
+    def __init__(self, pair: EnvironmentPair, comparison: EnvironmentResult, context: GateContext[Revision]) -> None:
         self.pair = pair
         self._comparison = comparison
         self._context = context
@@ -77,7 +77,7 @@ class _SharedResult:
         self._snapshots = (comparison.base, comparison.head)
         self._trees = (context.revision.tree, context.revision.now)
 
-    def may_be_like(self, copy: ProductionPair) -> bool:
+    def may_be_like(self, copy: EnvironmentPair) -> bool:
         """Return whether `copy` meets every condition for reusing this comparison, short of rendering its objects."""
         if copy.manifests != self.pair.manifests or not self._has_files_of(copy):
             return False
@@ -96,11 +96,11 @@ class _SharedResult:
         waivers = (waiver for manifest in manifests for waiver in manifest.get("waivers", ()))
         return {name for waiver in waivers for name in waiver.get("productions", ())}
 
-    def has_objects_of(self, copy: ProductionPair) -> bool:
+    def has_objects_of(self, copy: EnvironmentPair) -> bool:
         """Return whether both environments have the same objects in both revisions, but for their names."""
         return all(objects == survey.without_name(copy.name, copy.names) for survey, objects in self._surveys)
 
-    def comparison_for(self, copy: ProductionPair) -> EnvironmentResult:
+    def comparison_for(self, copy: EnvironmentPair) -> EnvironmentResult:
         """Return this comparison relabelled with the file paths of `copy`, so that those get verdicts too."""
         report = self._comparison.report
         sources = {self._renamed(name, copy): text for name, text in report.sources.items()}
@@ -140,7 +140,7 @@ class _SharedResult:
     def _own_files(self) -> set[str]:
         return _files_named_after(self.pair.name, self._revision)
 
-    def _has_files_of(self, copy: ProductionPair) -> bool:
+    def _has_files_of(self, copy: EnvironmentPair) -> bool:
         """Return whether the files that are named after the two environments are equal."""
         return (
             bool(self._own_files)
@@ -148,7 +148,7 @@ class _SharedResult:
             and {self._renamed(path, copy) for path in self._own_files} == _files_named_after(copy.name, self._revision)
         )
 
-    def _is_copied(self, path: str, copy: ProductionPair) -> bool:
+    def _is_copied(self, path: str, copy: EnvironmentPair) -> bool:
         """Return whether the copy has this file in both revisions, with the same text but for the name."""
         revision = self._revision
         copied = self._renamed(path, copy)
@@ -165,7 +165,7 @@ class _SharedResult:
         # A deleted value is reported with its file and line, so such a result can't be reused for the copy.
         return has_same_settings and not deletes_values(self._context.file(path))
 
-    def _inventory_for(self, copy: ProductionPair, snapshot: RevisionSnapshot) -> Contents:
+    def _inventory_for(self, copy: EnvironmentPair, snapshot: RevisionSnapshot) -> Contents:
         inventory = snapshot.inventory
         inputs = (self._renamed(path, copy) for path in inventory.inputs)
         unread = (
@@ -174,7 +174,7 @@ class _SharedResult:
         )
         return replace(inventory, environments=(copy.name,), inputs=tuple(inputs), unread_inputs=tuple(unread))
 
-    def _renamed(self, path: str, copy: ProductionPair) -> str:
+    def _renamed(self, path: str, copy: EnvironmentPair) -> str:
         return name_pattern(self.pair.name).sub(lambda _: copy.name, path)
 
 

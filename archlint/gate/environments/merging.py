@@ -15,7 +15,7 @@ from archlint.engine.findings.results import Report, ReportedFinding, Suppressed
 from archlint.engine.live.other_production import states_load
 from archlint.engine.suppression.marking import with_findings
 from archlint.files.discovery import Source
-from archlint.files.inventory import ProductionPair
+from archlint.files.inventory import EnvironmentPair
 from archlint.gate.deciding.new_findings import SUPPRESSOR_NAME
 from archlint.gate.matching.findings import FindingMatches
 from archlint.gate.result import (
@@ -37,20 +37,20 @@ def merge(environments: ComparedEnvironments, sources: Sequence[Source]) -> Gate
     """
     primary = environments.primary
     additional = environments.additional
-    displaced = tuple(pair for pair in environments.pairs if pair.is_first)
+    primary_overrides = tuple(pair for pair in environments.pairs if pair.is_primary)
     report = primary.report
     summary = primary.summary
     for pair, other in additional:
-        is_paired = pair.before is not None and pair.after is not None
+        is_paired = pair.base is not None and pair.head is not None
         report = _with_results_of(report, pair, other.report, other.new_notes if is_paired else ())
         if is_paired:
             summary = _merge_summaries(summary, other.summary)
     if environments.pairs or additional:
-        name = _primary_name(environments.default, displaced)
+        name = _primary_name(environments.default, primary_overrides)
         report = with_findings(report, _merged_findings(primary, name, additional))
     report = _with_environments(report, environments.read).with_notes(map(Note, _notes_on_load(additional, sources)))
     touched = tuple(pair for pair, _ in additional if pair.name)
-    return GateResult(report, summary, displaced=displaced, other_productions=touched)
+    return GateResult(report, summary, primary_overrides=primary_overrides, additional_environments=touched)
 
 
 def _merged_findings(
@@ -64,23 +64,23 @@ def _merged_findings(
     return [finding for finding in _merge_equal_findings(named_findings) if not _is_used_elsewhere(finding, reports)]
 
 
-def _primary_name(default: EnvironmentResult, displaced: Sequence[ProductionPair]) -> str:
+def _primary_name(default: EnvironmentResult, primary_overrides: Sequence[EnvironmentPair]) -> str:
     """Return the name of the primary environment, or "" if it is the only one or the run has several systems.
 
-    `displaced` has the pair that was compared in place of the default, if the revisions chose different environments.
+    `primary_overrides` has the pair compared in place of the default, if the revisions chose different environments.
     """
     by_system = default.report.inventory.productions if default.report.inventory else ()
     if len(by_system) != 1:
         return ""
-    if displaced:
-        return displaced[0].name
+    if primary_overrides:
+        return primary_overrides[0].name
     return by_system[0].first if by_system[0].others else ""
 
 
 def _notes_on_load(others: Sequence[AdditionalResult], sources: Sequence[Source]) -> Iterator[str]:
     """Yield a note for each manifest whose load was left out when additional environments were checked."""
     for source in sources:
-        names = [pair.after for pair, _ in others if pair.after and source.name in pair.manifests]
+        names = [pair.head for pair, _ in others if pair.head and source.name in pair.manifests]
         if names and states_load(read(source.content, source.name).data or {}):
             yield f"checked {listed_names(names)} without load, as the load in {source.name} is for one environment"
 
@@ -148,11 +148,11 @@ def _is_suppressed_in(report: Report, finding: ReportedFinding) -> bool:
 
 
 def _new_findings_of(
-    pair: ProductionPair, other: EnvironmentResult, primary: EnvironmentResult
+    pair: EnvironmentPair, other: EnvironmentResult, primary: EnvironmentResult
 ) -> Iterator[ReportedFinding]:
     """Yield the findings that the change adds, suppresses or reveals in an additional environment."""
     yield from other.summary.revealed
-    is_new_environment = pair.before is None
+    is_new_environment = pair.base is None
     for finding in (*other.report.unsuppressed, *other.report.newly_accepted):
         # How well the manifest fits is reported only for the primary environment.
         if finding.file in pair.manifests and not finding.harm:
@@ -172,8 +172,8 @@ def _is_inherited(finding: ReportedFinding, matching: FindingMatches) -> bool:
     inherit an ignore or a waiver: that is a decision on the place that it was made for.
     """
     # The regions may name one resource differently, as in `digests_eu` and `digests_us`.
-    twins = (other for other in matching.unmatched_base if _without_region(other) == _without_region(finding))
-    existing = matching.base_finding_of.get(finding.fingerprint) or next(twins, None)
+    counterparts = (other for other in matching.unmatched_base if _without_region(other) == _without_region(finding))
+    existing = matching.base_finding_of.get(finding.fingerprint) or next(counterparts, None)
     if existing is None or existing.suppressed or existing.severity < finding.severity:
         return False
     return finding.severity < ERROR or existing.file == finding.file
@@ -231,13 +231,13 @@ def _is_used_elsewhere(finding: ReportedFinding, reports: Sequence[Report]) -> b
     return False
 
 
-def _with_results_of(report: Report, pair: ProductionPair, other: Report, notes: Sequence[Note]) -> Report:
+def _with_results_of(report: Report, pair: EnvironmentPair, other: Report, notes: Sequence[Note]) -> Report:
     """Return the report with these notes, and with the files, faults and errors of an additional environment."""
     files = report.summary.files + len(other.sources.keys() - report.sources.keys())
     components = report.summary.components + other.summary.components
     return replace(
         report,
-        summary=replace(report.summary, files=files, components=components) if pair.after else report.summary,
+        summary=replace(report.summary, files=files, components=components) if pair.head else report.summary,
         sources={**other.sources, **report.sources},
         note_records=tuple(dict.fromkeys((*report.note_records, *notes))),
         faults=tuple(dict.fromkeys((*report.faults, *other.faults))),

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from posixpath import basename
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.files.inventory import Contents, ProductionPair, Productions, Variant
+from archlint.files.inventory import Contents, EnvironmentPair, Productions, Variant
 from archlint.files.revision import Revision
 from archlint.gate.diff.lines import ChangedFile
 from archlint.gate.file_coverage.unused_files import with_folders
@@ -22,17 +22,17 @@ _RENAMED_SHARE = 0.5
 """The share of its lines that an environment keeps when it gets another name."""
 
 
-def pair_environments(default: EnvironmentResult, revision: Revision) -> list[ProductionPair]:
+def pair_environments(default: EnvironmentResult, revision: Revision) -> list[EnvironmentPair]:
     """Return the pairs of base and head environments that `default` hasn't compared.
 
-    In `default`, each revision read its own primary environment. If those differ, a pair with `is_first` is
+    In `default`, each revision read its own primary environment. If those differ, a pair with `is_primary` is
     returned to replace that comparison.
     """
     base_inventory = default.base.inventory
     head_inventory = default.head.inventory
     in_base = {productions.manifest: productions for productions in base_inventory.productions}
     removed_manifests = in_base.keys() - {productions.manifest for productions in head_inventory.productions}
-    pairs: list[ProductionPair] = []
+    pairs: list[EnvironmentPair] = []
     for head in head_inventory.productions:
         if head.manifest in in_base:
             base = in_base[head.manifest]
@@ -50,7 +50,7 @@ def pair_environments(default: EnvironmentResult, revision: Revision) -> list[Pr
 
 def _pairs_of_manifest(
     base: Productions, head: Productions, base_paths: Sequence[str], head_paths: Sequence[str], revision: Revision
-) -> Iterator[ProductionPair]:
+) -> Iterator[EnvironmentPair]:
     """Yield the pairs of one manifest's base and head environments: kept, renamed, removed or added.
 
     The default comparison has paired the primary environment of each revision. That pair is left out if it is right.
@@ -70,21 +70,21 @@ def _pairs_of_manifest(
         added = [other for other in added if other != successor]
         if is_primary and successor is None:
             primary = head.first  # the next one takes its place
-            yield ProductionPair(manifests, before=name, after=None, names=names)
+            yield EnvironmentPair(manifests, base=name, head=None, names=names)
         elif name == base.first and successor not in head.others:
             added = [other for other in added if other != head.first]  # the default comparison covers this pair
         else:
-            yield ProductionPair(manifests, name, successor, names, is_primary)
+            yield EnvironmentPair(manifests, name, successor, names, is_primary)
     for name in head.names:
         if name in added:
-            yield ProductionPair(manifests, before=None, after=name, names=names)
+            yield EnvironmentPair(manifests, base=None, head=name, names=names)
         elif name in head.others and name in existing_in_base and name not in base.names:
-            yield ProductionPair(manifests, before=name, after=name, names=names)  # it existed, but wasn't listed
+            yield EnvironmentPair(manifests, base=name, head=name, names=names)  # it existed, but wasn't listed
 
 
 def _pairs_of_variants(
-    base: Productions, head: Productions, pairs: Sequence[ProductionPair]
-) -> Iterator[ProductionPair]:
+    base: Productions, head: Productions, pairs: Sequence[EnvironmentPair]
+) -> Iterator[EnvironmentPair]:
     """Yield the base and head name of each variant: a folder with an environment, such as `shop/prod-us`.
 
     A variant is renamed, removed or added with its folder and environment, whose own pairs are in `pairs`.
@@ -92,9 +92,9 @@ def _pairs_of_variants(
     names = _names_of_both(base, head)
     manifests = (base.manifest, head.manifest)
     head_names = {base.first: head.first} if head.variants else {}
-    head_names |= {pair.before: pair.after for pair in pairs if pair.before and pair.after}
-    removed = {pair.before for pair in pairs if pair.after is None}
-    added = {pair.after for pair in pairs if pair.before is None}
+    head_names |= {pair.base: pair.head for pair in pairs if pair.base and pair.head}
+    removed = {pair.base for pair in pairs if pair.head is None}
+    added = {pair.head for pair in pairs if pair.base is None}
     unpaired = list(head.variants)
     # A folder is listed only while it repeats another one, so a variant that is not listed may be there all the same.
     for variant in base.variants:
@@ -103,11 +103,11 @@ def _pairs_of_variants(
         successor = Variant(folder, environment)
         exists_unlisted = successor.folder not in head.names and variant.folder not in removed
         is_kept = successor in head.variants or exists_unlisted
-        yield ProductionPair(manifests, variant.name, successor.name if is_kept else None, names)
+        yield EnvironmentPair(manifests, variant.name, successor.name if is_kept else None, names)
         unpaired = [other for other in unpaired if other != successor]
     for variant in unpaired:
         existed_unlisted = variant.folder not in {*base.names, *added}
-        yield ProductionPair(manifests, variant.name if existed_unlisted else None, variant.name, names)
+        yield EnvironmentPair(manifests, variant.name if existed_unlisted else None, variant.name, names)
 
 
 def _names_of_both(base: Productions, head: Productions) -> tuple[str, ...]:
@@ -136,12 +136,12 @@ def _paths_in(inventory: Contents) -> list[str]:
     return [entry.path for entry in inventory.of("deploys", "unread")]
 
 
-def is_touched(pair: ProductionPair, revision: Revision, verdicts: Mapping[str, FileVerdict]) -> bool:
+def is_touched(pair: EnvironmentPair, revision: Revision, verdicts: Mapping[str, FileVerdict]) -> bool:
     """Return whether the change may affect this environment.
 
     It is unaffected only if every changed file deploys nothing or belongs to another environment.
     """
-    if pair.before != pair.after:
+    if pair.base != pair.head:
         return True
     choice = choose_production(Choice(), pair.name, pair.names)
     for path in revision.changed:
@@ -151,7 +151,7 @@ def is_touched(pair: ProductionPair, revision: Revision, verdicts: Mapping[str, 
         if named_in_path == choice.production and not name.endswith(word_list("ending of a document")):
             return True
         # Another environment's file is shared if its name is part of this one's: `prod-us` may use `values-prod.yaml`.
-        is_shared = named_in_path is None or (named_in_path in basename(name) and named_in_path in str(pair.after))
+        is_shared = named_in_path is None or (named_in_path in basename(name) and named_in_path in str(pair.head))
         if is_shared and _may_deploy(path, revision, verdicts.get(path)):
             return True
     return False

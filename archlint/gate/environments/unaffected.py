@@ -12,7 +12,7 @@ from functools import cache, cached_property
 
 from archlint.engine.findings.results import FileVerdict
 from archlint.files.discovery import shown_path
-from archlint.files.inventory import Contents, ProductionPair, Role
+from archlint.files.inventory import Contents, EnvironmentPair, Role
 from archlint.files.revision import Revision
 from archlint.gate.diff.comments import changes_only_comments, is_edited, may_suppress_findings
 from archlint.gate.environments.pairing import charts_around
@@ -39,9 +39,9 @@ class UnaffectedEnvironments:
         }
         self._surveys = cache(self._surveys_of)
 
-    def includes(self, pair: ProductionPair) -> bool:
+    def includes(self, pair: EnvironmentPair) -> bool:
         """Return whether the environment certainly has the same objects in both revisions."""
-        if pair.before != pair.after or self._revision.moved_submodules:
+        if pair.base != pair.head or self._revision.moved_submodules:
             return False
         if not self._edited_files:
             return True

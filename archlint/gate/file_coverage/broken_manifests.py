@@ -1,4 +1,4 @@
-"""Sets aside the manifests of a repository that were broken before a change which does not touch them."""
+"""Skips the manifests of a repository that were broken before a change which does not touch them."""
 
 from __future__ import annotations
 

@@ -105,7 +105,7 @@ class ChangedFileVerdicts:
             return self._verdict_on_parts(path, touched)
         if path in self._read_paths:
             compared = FileVerdict(shown_path(path), "compared")
-            if self._is_displaced(path):
+            if self._is_newly_skipped(path):
                 return self._unless_guessed(path, compared)
             parts = self._skipped_parts.get(shown_path(path), ())
             unchecked = self._skipped.unchecked_part(path, parts) if parts else None
@@ -125,11 +125,11 @@ class ChangedFileVerdicts:
             return self._harmless.in_file(path).applied_to(verdict)
         return verdict
 
-    def _is_displaced(self, path: str) -> bool:
-        """Return whether only the base reads a file that the head still has, but sets aside."""
+    def _is_newly_skipped(self, path: str) -> bool:
+        """Return whether only the base reads a file that the head still has, but skips."""
         if not self._revision.now.has(path) or path in self._head_inventory.inputs:
             return False
-        return path in self._base_inventory.inputs and self._unused.set_aside_entry(path) is not None
+        return path in self._base_inventory.inputs and self._unused.skipped_entry(path) is not None
 
     def _unless_guessed(self, path: str, verdict: FileVerdict) -> FileVerdict:
         """Return the verdict on a file that the head skips, or "not checked" if only a guess lets its edits pass."""
@@ -193,7 +193,7 @@ class ChangedFileVerdicts:
     def _verdict_on_skipped_file(self, path: str) -> FileVerdict | None:
         """Return the verdict on a file that isn't read. One that was skipped on a guess may be "not checked"."""
         verdict = self._verdict_on_unused_file(path)
-        entry = self._unused.set_aside_entry(path)
+        entry = self._unused.skipped_entry(path)
         if verdict is None:
             return None
         if verdict.status != "not-judged":

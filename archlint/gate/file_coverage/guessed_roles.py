@@ -51,7 +51,7 @@ class SkippedFiles:
 
     def unchecked(self, path: str, verdict: FileVerdict) -> FileVerdict | None:
         """Return "not checked" if a file may be production after all, and the change may weaken it; else None."""
-        entry = self.unused.set_aside_entry(path)
+        entry = self.unused.skipped_entry(path)
         if not self._is_guess(path, entry) or not self._has_new_settings(path):
             return None
         was_read = verdict.status == "compared"

@@ -26,8 +26,8 @@ class _Siblings(NamedTuple):
     """The files whose paths have a usual environment where one path has `name`."""
 
     name: str
-    productions: list[str]
-    stages: list[str]
+    production_files: list[str]
+    stage_files: list[str]
 
 
 def verdict_among_siblings(path: str, verdict: FileVerdict, context: GateContext[Revision]) -> FileVerdict:
@@ -43,16 +43,16 @@ def verdict_among_siblings(path: str, verdict: FileVerdict, context: GateContext
     # The base version decides, or weakening a production would make it look like a stage.
     lines = file.base or file.head
     values = _values_in(path, lines)
-    productions = [_values_in(other, context.file(other).base) for other in siblings.productions]
-    stages = [_values_in(other, context.file(other).base) for other in siblings.stages]
+    production_values = [_values_in(other, context.file(other).base) for other in siblings.production_files]
+    stage_values = [_values_in(other, context.file(other).base) for other in siblings.stage_files]
 
-    if is_shared(name) or _has_other_keys(values, (*productions, *stages)):
+    if is_shared(name) or _has_other_keys(values, (*production_values, *stage_values)):
         doubt = "several environments may share it"
     elif _may_be_production(name, file):
         doubt = f"'{name}' may be a production environment"
-    elif _is_stage_name(name) or _shows_stage("\n".join(lines), values, productions, stages):
+    elif _is_stage_name(name) or _shows_stage("\n".join(lines), values, production_values, stage_values):
         return _verdict_on_stage(path, name)
-    elif any(_shared_settings(values, production) for production in productions):
+    elif any(_shared_settings(values, production) for production in production_values):
         doubt = f"it has the same settings as production, so '{name}' may be a production environment too"
     else:
         return verdict if verdict.status == "not-judged" else _verdict_on_stage(path, name)
@@ -95,9 +95,9 @@ def _siblings_of(path: str, revision: Revision) -> _Siblings | None:
     for other in revision.paths:
         for name, kind in _differing_names(steps, other.split("/")):
             siblings = by_name.setdefault(name, _Siblings(name, [], []))
-            paths = siblings.productions if kind == PRODUCTION else siblings.stages
+            paths = siblings.production_files if kind == PRODUCTION else siblings.stage_files
             paths.append(os.path.join(revision.repository.root, other))
-    return next((siblings for siblings in by_name.values() if siblings.productions), None)
+    return next((siblings for siblings in by_name.values() if siblings.production_files), None)
 
 
 def _differing_names(steps: Sequence[str], other_steps: Sequence[str]) -> Iterator[tuple[str, str]]:
@@ -131,9 +131,13 @@ def _shared_settings(values: _Values, other: _Values) -> set[tuple[str, ...]]:
     return {keys for keys in same if str(values[keys]).isdigit() or str(values[keys]).lower() in ("true", "false")}
 
 
-def _shows_stage(text: str, values: _Values, productions: Sequence[_Values], stages: Sequence[_Values]) -> bool:
+def _shows_stage(
+    text: str, values: _Values, production_values: Sequence[_Values], stage_values: Sequence[_Values]
+) -> bool:
     """Return whether a file names a stage, or sides with one, and never with production, where the two differ."""
     if sign_of_production("", text):
         return False
-    like_production = {keys for production in productions for keys in _shared_settings(values, production)}
-    return bool(environments_in(text)) or any(_shared_settings(values, stage) > like_production for stage in stages)
+    like_production = {keys for production in production_values for keys in _shared_settings(values, production)}
+    return bool(environments_in(text)) or any(
+        _shared_settings(values, stage) > like_production for stage in stage_values
+    )

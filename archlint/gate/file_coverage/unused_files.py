@@ -50,12 +50,12 @@ class UnusedFiles:
 
     def verdict(self, path: str) -> FileVerdict | None:
         """Return the verdict on a changed file that production doesn't read, or None if it is no deployment file."""
-        if entry := self.set_aside_entry(path):
+        if entry := self.skipped_entry(path):
             return self._verdict_by_entry(path, entry)
         return self._verdict_without_entry(path)
 
-    def set_aside_entry(self, path: str) -> Entry | None:
-        """Return the inventory entry that sets aside the file or its nearest folder, or None."""
+    def skipped_entry(self, path: str) -> Entry | None:
+        """Return the inventory entry that skips the file or its nearest folder, or None."""
         is_for_deployment = path.endswith(word_list("ending of a deployment file"))
         paths = with_folders(path) if is_for_deployment else [path]
         nearest = next((self._entries[candidate] for candidate in paths if candidate in self._entries), None)
@@ -107,7 +107,7 @@ class UnusedFiles:
         return FileVerdict(shown_path(path), "other-environment", f"it is for {entry.environment or entry.role}")
 
     def _is_decided_by_rule(self, entry: Entry) -> bool:
-        """Return whether archlint's rules set the entry aside, and not the configuration or the user."""
+        """Return whether archlint's rules skip the entry, and not the configuration or the user."""
         return entry.rule != CONFIGURED and not self._is_chosen_by_user
 
     def _is_left_by_choice(self, copy: Entry) -> bool:

@@ -30,8 +30,8 @@ def merged_results(of_files: GateResult, of_manifests: GateResult, added: Mappin
         report=with_findings(_merged_report(of_files.report, of_manifests.report), findings),
         summary=_merged_summary(of_files, of_manifests.summary, added),
         files=_merged_verdicts(of_files.files, of_manifests.files),
-        displaced=distinct(of_files.displaced, of_manifests.displaced),
-        other_productions=distinct(of_files.other_productions, of_manifests.other_productions),
+        primary_overrides=distinct(of_files.primary_overrides, of_manifests.primary_overrides),
+        additional_environments=distinct(of_files.additional_environments, of_manifests.additional_environments),
         unread_deletions=distinct(of_files.unread_deletions, of_manifests.unread_deletions),
         switched_off=distinct(of_files.switched_off, [*of_manifests.switched_off, *later_gaps]),
     )

@@ -39,11 +39,11 @@ def risk_pairs(
         by_line[line_of(finding)].append(finding)
     by_name = _Namesakes(in_manifests, of_files.report)
     for finding in in_files:
-        on_line = [twin for twin in by_line.get(line_of(finding), ()) if _is_one_risk_on_line(finding, twin)]
-        yield from (RiskPair(finding, twin) for twin in on_line)
+        on_line = [other for other in by_line.get(line_of(finding), ()) if _is_one_risk_on_line(finding, other)]
+        yield from (RiskPair(finding, other) for other in on_line)
         namesakes = by_name.of(finding)
         fields = _fields(finding, of_files.summary) if namesakes else ()
-        yield from (RiskPair(finding, twin) for twin in namesakes if _is_one_risk(finding, fields, twin))
+        yield from (RiskPair(finding, other) for other in namesakes if _is_one_risk(finding, fields, other))
 
 
 def is_weakening(finding: ReportedFinding) -> bool:
@@ -76,8 +76,8 @@ class _Namesakes:
             if self._is_only_candidate(short_name):
                 return _of_nearest_manifest(self._by_name[short_name], finding.file)
         # A manifest in a folder such as `docs` has no deployment files of its own.
-        elsewhere = [twin for twin in self._by_name.get(name, ()) if not self._has_own_files(twin.file)]
-        return elsewhere if len({twin.file for twin in elsewhere}) == 1 else []
+        elsewhere = [other for other in self._by_name.get(name, ()) if not self._has_own_files(other.file)]
+        return elsewhere if len({other.file for other in elsewhere}) == 1 else []
 
     def _is_only_candidate(self, short_name: str) -> bool:
         return sum(f"-{name}".endswith(f"-{short_name}") for name in self._deployed) == 1
@@ -108,21 +108,21 @@ def _field(route: str) -> _Field:
     return tuple(map(normal, route_steps(route)[2:]))
 
 
-def _is_one_risk(finding: ReportedFinding, fields: Sequence[_Field], twin: ReportedFinding) -> bool:
-    twin_field = _field(twin.path)
+def _is_one_risk(finding: ReportedFinding, fields: Sequence[_Field], counterpart: ReportedFinding) -> bool:
+    counterpart_field = _field(counterpart.path)
     # In one comparison too, the risk that an edit adds is shown in place of the weakened safeguard.
-    if is_weakening(finding) or is_weakening(twin):
-        return any(_overlap(field, twin_field) for field in fields)
-    return _rule(finding) == _rule(twin) and twin_field in fields
+    if is_weakening(finding) or is_weakening(counterpart):
+        return any(_overlap(field, counterpart_field) for field in fields)
+    return _rule(finding) == _rule(counterpart) and counterpart_field in fields
 
 
-def _is_one_risk_on_line(finding: ReportedFinding, twin: ReportedFinding) -> bool:
-    if is_weakening(finding) or is_weakening(twin):
+def _is_one_risk_on_line(finding: ReportedFinding, counterpart: ReportedFinding) -> bool:
+    if is_weakening(finding) or is_weakening(counterpart):
         return True
     # An importer and the review of the code find the same retried writes, but report them under different checks.
-    if is_source_code(finding.file) and all(Trait.DUPLICATE_WRITE in found.traits for found in (finding, twin)):
+    if is_source_code(finding.file) and all(Trait.DUPLICATE_WRITE in found.traits for found in (finding, counterpart)):
         return True
-    return _rule(finding) == _rule(twin) and _field(finding.path) == _field(twin.path)
+    return _rule(finding) == _rule(counterpart) and _field(finding.path) == _field(counterpart.path)
 
 
 def _overlap(first: _Field, second: _Field) -> bool:

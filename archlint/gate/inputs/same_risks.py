@@ -43,32 +43,32 @@ class _Joining:
         repeats = repeats_by_main_finding(findings)
         self._naming_more = {main for main, named in repeats.items() if not unpaired_ids.isdisjoint(map(id, named))}
 
-    def accept(self, pair: RiskPair, twin: ReportedFinding, finding: ReportedFinding) -> None:
-        """Suppress the finding if a new ignore or waiver accepts its twin, and that hides no other risk."""
-        suppression = self._accepted.get(id(twin), twin).suppressed
+    def accept(self, pair: RiskPair, counterpart: ReportedFinding, finding: ReportedFinding) -> None:
+        """Suppress the finding if a new ignore or waiver accepts its counterpart, and that hides no other risk."""
+        suppression = self._accepted.get(id(counterpart), counterpart).suppressed
         if finding.suppressed or suppression is None or not suppression.is_new:
             return
-        if _hidden_risks(finding) or not _stands_for(twin, finding):
+        if _hidden_risks(finding) or not _stands_for(counterpart, finding):
             return
         # Through the manifest, a comment in a deployment file reaches a weakening on its line, but no other overlay.
-        if id(twin) in self._accepted and self._accepted_at[id(twin)] != line_of(finding):
+        if id(counterpart) in self._accepted and self._accepted_at[id(counterpart)] != line_of(finding):
             return
         self._accepted[id(finding)] = replace(finding, suppressed=suppression, needed_ignores=(), ignore_choices=())
-        self._accepted_at[id(finding)] = line_of(twin)
-        if pair.is_on_one_line or id(twin) in self._accepted:
+        self._accepted_at[id(finding)] = line_of(counterpart)
+        if pair.is_on_one_line or id(counterpart) in self._accepted:
             self._repeated.add(id(finding))
 
     def show_once(self, pair: RiskPair) -> None:
         """Keep only the finding that says more, unless the other one is needed too."""
-        twins = pair.in_files, pair.in_manifest
-        if any(id(finding) in self._accepted or id(finding) in self._repeated for finding in twins):
+        counterparts = pair.in_files, pair.in_manifest
+        if any(id(finding) in self._accepted or id(finding) in self._repeated for finding in counterparts):
             return
-        shown, repeated = sorted(twins, key=self._rank, reverse=True)
+        shown, repeated = sorted(counterparts, key=self._rank, reverse=True)
         if not _stands_for(shown, repeated) or (repeated.suppressed and repeated.code != shown.code):
             return
         if pair.is_on_one_line:
             self._repeated.add(id(repeated))
-        elif not any(finding.suppressed for finding in twins) and not self._is_needed(repeated, shown):
+        elif not any(finding.suppressed for finding in counterparts) and not self._is_needed(repeated, shown):
             self._repeated.add(id(repeated))
             self._shown[id(shown)] = _naming_both(self._shown.get(id(shown), shown), repeated)
 
@@ -85,15 +85,15 @@ class _Joining:
         return *weight, len(_hidden_risks(finding)), has_company
 
     def _is_needed(self, repeated: ReportedFinding, shown: ReportedFinding) -> bool:
-        """Return whether the finding leads to further risks, which its twin doesn't."""
+        """Return whether the finding leads to further risks, which its counterpart doesn't."""
         return id(repeated) in self._naming_more or not _hidden_risks(repeated) <= _hidden_risks(shown)
 
 
-def _stands_for(twin: ReportedFinding, finding: ReportedFinding) -> bool:
-    """Return whether the twin can take the finding's place. A risk stands for the weakening behind it, if it blocks."""
-    if is_weakening(twin) == is_weakening(finding):
+def _stands_for(counterpart: ReportedFinding, finding: ReportedFinding) -> bool:
+    """Return whether the counterpart can replace the finding. A blocking risk stands for the weakening behind it."""
+    if is_weakening(counterpart) == is_weakening(finding):
         return True
-    return is_weakening(finding) and twin.severity >= WARNING and twin.fails_at_most is not None
+    return is_weakening(finding) and counterpart.severity >= WARNING and counterpart.fails_at_most is not None
 
 
 def _fails_as(finding: ReportedFinding) -> int:

@@ -24,11 +24,11 @@ from archlint.gate.matching.systems import SystemPair
 from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.plugin import WARNING, Trait
 lazy from archlint.analysis.analyses import Analyses
+lazy from archlint.gate.blast_radius.newly_affected import Affected
+lazy from archlint.gate.matching.blast_radius_diff import BlastRadiusDiff
 lazy from archlint.gate.matching.split_sends import redistributed
-lazy from archlint.gate.matching.spreads import Spreads
 lazy from archlint.gate.matching.standbys import is_on_standby, own_predecessors
 lazy from archlint.gate.matching.successors import Place, Successors
-lazy from archlint.gate.spread.newly_affected import Affected
 
 _KeyedFindings = list[tuple[FindingKey, ReportedFinding]]
 _IDENTITIES: tuple[Callable[[FindingKey], Hashable], ...] = (
@@ -213,23 +213,27 @@ class FindingMatches:
 
     def newly_affected(self, finding: ReportedFinding) -> tuple[Affected, ...]:
         """Return the flows and the harmful writes that a matched finding affects only in the head revision."""
-        if finding.fingerprint not in self.base_finding_of or finding.severity < WARNING or self._spreads is None:
+        if finding.fingerprint not in self.base_finding_of or finding.severity < WARNING or self._radius_diff is None:
             return ()
-        return self._spreads.by_fingerprint.get(finding.fingerprint, ())
+        return self._radius_diff.by_fingerprint.get(finding.fingerprint, ())
 
     def newly_affected_in(self, trial: Analyses, finding: ReportedFinding) -> set[Affected]:
         """Return the newly affected flows and writes that are still affected in a trial of the head revision."""
         affected = set(self.newly_affected(finding))
-        return affected.intersection(self._spreads.in_trial(trial, finding)) if affected and self._spreads else set()
+        return (
+            affected.intersection(self._radius_diff.in_trial(trial, finding))
+            if affected and self._radius_diff
+            else set()
+        )
 
     def has_joined_other_outage(self, base_finding: ReportedFinding) -> bool:
         """Return whether a base finding is gone only because its component moved into another single host or zone."""
-        if Trait.FAILURE_DOMAIN not in base_finding.traits or self._spreads is None:
+        if Trait.FAILURE_DOMAIN not in base_finding.traits or self._radius_diff is None:
             return False
-        return base_finding.fingerprint in self._spreads.merged_outages
+        return base_finding.fingerprint in self._radius_diff.merged_outages
 
     @cached_property
-    def _spreads(self) -> Spreads | None:
+    def _radius_diff(self) -> BlastRadiusDiff | None:
         """Return the analysis of which flows and writes existing findings newly affect, or None if none can."""
         base = self._base
         head = self._head
@@ -241,7 +245,7 @@ class FindingMatches:
             return None
         if not base.analyses.systems or not head.analyses.systems:
             return None
-        return Spreads(self.pairing, self._matches_of, self.unmatched_base)
+        return BlastRadiusDiff(self.pairing, self._matches_of, self.unmatched_base)
 
     def _matches_of(self, finding: ReportedFinding) -> Sequence[ReportedFinding]:
         """Return the base findings with the same key. After a merge of components there are several."""

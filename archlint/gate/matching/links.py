@@ -18,7 +18,7 @@ lazy from archlint.gate.snapshots.values import FieldValue
 class ComparedLink:
     """A link in either revision, using the head's names. `key` names its list, such as `calls`."""
 
-    holder: ElementId
+    source: ElementId
     key: str
     targets: tuple[ElementId, ...]
     route: Route
@@ -26,7 +26,7 @@ class ComparedLink:
 
     @property
     def system(self) -> str:
-        return self.holder.system
+        return self.source.system
 
     @property
     def target(self) -> ElementId:
@@ -39,7 +39,7 @@ class ComparedLink:
 
     def may_succeed(self, base: ComparedLink) -> bool:
         """Return whether this link can replace `base`. An optional one only replaces a required one with equal ends."""
-        if (self.holder, self.targets) == (base.holder, base.targets):
+        if (self.source, self.targets) == (base.source, base.targets):
             return True
         return is_optional(base.field) or not is_optional(self.field)
 
@@ -52,7 +52,7 @@ class ComparedLink:
 class LinkDiff:
     """The links that manifests declare. `base` has all those in the base, and `head` all those in the head.
 
-    A link is `lost` or `gained` if its holder has none to the same target in the other revision.
+    A link is `lost` or `gained` if its source has none to the same target in the other revision.
     """
 
     def __init__(self, pairing: ElementPairing) -> None:
@@ -68,19 +68,19 @@ class LinkDiff:
                 head = pairing.head_field(element) if element in pairing.head_elements else None
                 self._add_links(element, element.route, base, head)
 
-    def _add_links(self, holder: ElementId, route: Route, base: FieldValue | None, head: FieldValue | None) -> None:
+    def _add_links(self, source: ElementId, route: Route, base: FieldValue | None, head: FieldValue | None) -> None:
         """Add the links of a component, or of one of its operations."""
         for key in EDGE_KEYS:
-            for item in self._pairing.paired_items(_inner(base, key), _inner(head, key), holder.system):
+            for item in self._pairing.paired_items(_inner(base, key), _inner(head, key), source.system):
                 item_route = (*route, key, item.step)
                 if item.base and _is_declared(item.base):
                     targets = tuple(map(self._pairing.head_element, _targets(item.base)))
-                    link = ComparedLink(holder, key, targets, item_route, item.base)
+                    link = ComparedLink(source, key, targets, item_route, item.base)
                     self.base.append(link)
                     if item.head is None:
                         self.lost.append(link)
                 if item.head and _is_declared(item.head):
-                    link = ComparedLink(holder, key, tuple(_targets(item.head)), item_route, item.head)
+                    link = ComparedLink(source, key, tuple(_targets(item.head)), item_route, item.head)
                     self.head.append(link)
                     if item.base is None:
                         self.gained.append(link)
@@ -90,7 +90,7 @@ class LinkDiff:
             name for operations in (base_operations, head_operations) if operations for name in operations.inner
         ):
             self._add_links(
-                holder, (*route, "operations", name), _inner(base_operations, name), _inner(head_operations, name)
+                source, (*route, "operations", name), _inner(base_operations, name), _inner(head_operations, name)
             )
 
 

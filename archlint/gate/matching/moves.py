@@ -34,7 +34,7 @@ class Moves:
         self._rejected_as_optional: dict[tuple[ComparedLink, ComparedLink], None] = {}
         self._follow_entries()
         # Start with the strongest evidence, because each step only sees the links that are still unmatched.
-        self._follow_links(self._has_other_holder)
+        self._follow_links(self._has_other_source)
         self._follow_links(self._is_behind_new_service)
         self._follow_links(self._has_other_target)
         self._follow_links(self._is_same_work_at_successor)
@@ -56,17 +56,17 @@ class Moves:
         """Return the candidates that may succeed a link, and record those rejected for being optional."""
         admitted = []
         for head in candidates:
-            if head.may_succeed(base) and not self._holder_becomes_optional(base, head):
+            if head.may_succeed(base) and not self._source_becomes_optional(base, head):
                 admitted.append(head)
             else:
                 self._rejected_as_optional[base, head] = None
         return admitted
 
-    def _holder_becomes_optional(self, base: ComparedLink, head: ComparedLink) -> bool:
+    def _source_becomes_optional(self, base: ComparedLink, head: ComparedLink) -> bool:
         """Return whether pairing two links would make an added optional component succeed a removed required one."""
-        if not self.is_removed(base.holder):
+        if not self.is_removed(base.source):
             return False
-        return head.holder in self._added_optional and self.base_elements[base.holder] not in self._removed_optional
+        return head.source in self._added_optional and self.base_elements[base.source] not in self._removed_optional
 
     @cached_property
     def _added_optional(self) -> set[ElementId]:
@@ -137,7 +137,7 @@ class Moves:
         moved = set(self.moved_links.values())
         return [link for link in self.links.gained if link not in moved]
 
-    def _has_other_holder(self, base: ComparedLink, head: ComparedLink) -> bool:
+    def _has_other_source(self, base: ComparedLink, head: ComparedLink) -> bool:
         """Return whether `head` may be `base` moved to another caller, because its targets and access are the same."""
         return base.targets == head.targets and base.has_access_of(head)
 
@@ -148,23 +148,23 @@ class Moves:
             return False
         if not base.has_access_of(head):
             return False
-        if not self.is_added(head.holder) or not self.is_added(head.target):
+        if not self.is_added(head.source) or not self.is_added(head.target):
             return False
-        return any(link.holder == base.holder and head.holder in link.targets for link in self.links.gained)
+        return any(link.source == base.source and head.source in link.targets for link in self.links.gained)
 
     def _has_other_target(self, base: ComparedLink, head: ComparedLink) -> bool:
         """Return whether `head` may be `base` redirected, because the same caller uses it for the same purpose."""
-        return base.holder == head.holder and self._has_same_role(base, head)
+        return base.source == head.source and self._has_same_role(base, head)
 
     def _is_same_work_at_successor(self, base: ComparedLink, head: ComparedLink) -> bool:
         """Return whether `head` serves the purpose of `base`, from a component that took over work from its caller."""
-        return head.holder in self.successors.get(base.holder, ()) and self._has_same_role(base, head)
+        return head.source in self.successors.get(base.source, ()) and self._has_same_role(base, head)
 
     def _goes_to_provider(self, base: ComparedLink, head: ComparedLink) -> bool:
         """Return whether the same caller may now use a provider or another system in place of the base target."""
         # A component of an unchanged manifest, and so of another system, has the section "".
         is_outside = self._section(head.target) in ("externals", "")
-        return is_outside and base.holder == head.holder and base.has_access_of(head)
+        return is_outside and base.source == head.source and base.has_access_of(head)
 
     def _has_same_role(self, base: ComparedLink, head: ComparedLink) -> bool:
         """Return whether both targets serve the same purpose, such as data or messages, with compatible access."""
@@ -199,7 +199,7 @@ class Moves:
         for base in dropped:
             if not self._is_to_store(base):
                 continue
-            remaining = [link for link in self.links.head if link.holder == base.holder and self._is_to_store(link)]
+            remaining = [link for link in self.links.head if link.source == base.source and self._is_to_store(link)]
             candidates = [link for link in remaining if _kind_of_target(link) == _kind_of_target(base)]
             # A datastore with another technology only counts if it is the caller's only one.
             if not candidates and len(remaining) == 1:
@@ -212,7 +212,7 @@ class Moves:
 
     def _add_successors(self, base: ComparedLink, head: ComparedLink) -> None:
         """Record that the caller and the target of `head` take over work from those of `base`."""
-        self._add_successor(base.holder, head.holder)
+        self._add_successor(base.source, head.source)
         for target in base.targets:
             if target not in head.targets:
                 self._add_successor(target, head.target)

@@ -75,5 +75,5 @@ def pair_alarms(revisions: Revisions) -> dict[str, str]:
     head_names = {address: name for name, address in revisions.after.alarms.items()}
     moved_addresses = {name: revisions.new_address(address) for name, address in revisions.before.alarms.items()}
     renames = {name: head_names[address] for name, address in moved_addresses.items() if address in head_names}
-    displaced = {name: f"former-{name}" for name in renames.values()}
-    return displaced | renames  # an alarm that still exists gets its real head name
+    former_names = {name: f"former-{name}" for name in renames.values()}
+    return former_names | renames  # an alarm that still exists gets its real head name

@@ -150,20 +150,20 @@ class Successors:
 
     def _has_work_of(self, link: ComparedLink, base: ComparedLink) -> bool:
         """Return whether `link` may do the work of a different base link, with each end the same or its successor."""
-        if link.key != base.key or (link.holder, link.targets) == (base.holder, base.targets):
+        if link.key != base.key or (link.source, link.targets) == (base.source, base.targets):
             return False
-        has_holder = link.holder in (base.holder, *self._moves.successors.get(base.holder, ()))
+        has_source = link.source in (base.source, *self._moves.successors.get(base.source, ()))
         has_target = link.target in (*base.targets, *self._moves.successors.get(base.target, ()))
-        return has_holder and has_target and link.has_access_of(base)
+        return has_source and has_target and link.has_access_of(base)
 
     def _leads_to(self, hop: ComparedLink, base: ComparedLink) -> bool:
-        """Return whether a new link leads from the holder of a moved link to its new holder."""
+        """Return whether a new link leads from the source of a moved link to its new source."""
         moved = self._moves.moved_links.get(base)
-        return moved is not None and hop.holder == base.holder and moved.holder in hop.targets
+        return moved is not None and hop.source == base.source and moved.source in hop.targets
 
     def _was_unlinked(self, element: ElementId) -> bool:
         """Return whether no link had the component at either end before."""
-        return not any(element in (link.holder, *link.targets) for link in self._moves.links.base)
+        return not any(element in (link.source, *link.targets) for link in self._moves.links.base)
 
 
 def _place_in(head: ComparedLink | ElementId, base: ComparedLink | ElementId, route: Route) -> Place:

@@ -9,7 +9,7 @@ from archlint.engine.caching.reports import RecordedRun, ReportCache, draft_live
 from archlint.engine.session import check_revision
 from archlint.files.log import debug
 from archlint.files.reads import Recording
-from archlint.gate.sides import input_for_base
+from archlint.gate.snapshot_inputs import input_for_base
 from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 lazy from archlint.engine.findings.results import Report
 lazy from archlint.engine.request import Request

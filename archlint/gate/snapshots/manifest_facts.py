@@ -1,7 +1,7 @@
 """Carries parts of a live manifest to the other revision.
 
 The base files are checked with a first live manifest or a new `from`. The head files are checked once more with the
-demands that the change removes.
+loads, SLOs and limits that the change removes.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from archlint.system.build import COMPONENT_SECTIONS
 lazy from archlint.engine.live.joining import JoinedManifest
 lazy from archlint.files.tree import Tree
 
-_DEMANDS = frozenset({"load", "peak", "average", "capacity", "connections", "slo", "tier", "requires"})
+_LOAD_AND_SLO_KEYS = frozenset({"load", "peak", "average", "capacity", "connections", "slo", "tier", "requires"})
 """The fields for a system's load and SLOs, and for the capacities that they are compared with."""
 _NON_FACT_KEYS = frozenset({"waivers", MISREAD, DEPLOYED, FROM})
 _OPTIONS_OF_FROM = frozenset({"env", "values", "var_files"})
@@ -77,12 +77,14 @@ class ManifestChanges:
                 changed[base_name or name] = updated
         return with_data(self._base_sources, changed)
 
-    def head_with_base_demands(self, tree: Tree, base_drafts: Mapping[str, JoinedManifest]) -> list[Source] | None:
+    def head_with_base_loads_and_slos(
+        self, tree: Tree, base_drafts: Mapping[str, JoinedManifest]
+    ) -> list[Source] | None:
         """Return the head manifests with their removed loads, SLOs and capacities restored, or None if unchanged."""
         changed = {name: data for name, data in self._deleted_live_manifests.items() if not tree.has(name)}
         for base_name, base, name, head in self._edited_live_manifests:
             if reads_files(base):
-                restored = _merge_missing(_restore_silencing_keys(head, base), base, _DEMANDS)
+                restored = _merge_missing(_restore_silencing_keys(head, base), base, _LOAD_AND_SLO_KEYS)
                 files = base_drafts[base_name].drawn_from if base_name in base_drafts else ()
                 left_behind = _from_field_of_old_folder(base, base_name, name, files, tree)
                 restored[FROM] = left_behind or _choose_from_field(base, head, name, tree)

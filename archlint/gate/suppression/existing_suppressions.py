@@ -162,8 +162,8 @@ def _with_unused_as_info(
     unused = _newly_unused(findings, matching)
     if not unused:
         return tuple(findings)
-    displaced = filter(None, (_suppressed_at_other_component(finding, matching) for finding in findings))
-    gone_or_moved = (*_no_longer_suppressed(base_report, matching), *displaced)
+    at_other_components = filter(None, (_suppressed_at_other_component(finding, matching) for finding in findings))
+    gone_or_moved = (*_no_longer_suppressed(base_report, matching), *at_other_components)
     # An ignore or waiver may name a check, or a finding's key such as a limit.
     obsolete_names = {name for base_finding in gone_or_moved for name in (*base_finding.names, base_finding.key)}
     lowered = {id(finding) for finding in unused if suppressed_name(finding) in obsolete_names}

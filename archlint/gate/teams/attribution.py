@@ -77,8 +77,8 @@ class CrossSystemAttribution:
             return False
         today = self._change.context.request.today
         return any(
-            any(waivers_of(base_finding, ways, today)) and not any(waivers_of(finding, ways, today))
-            for ways in self._connecting_elements(finding)
+            any(waivers_of(base_finding, connecting, today)) and not any(waivers_of(finding, connecting, today))
+            for connecting in self._connecting_elements(finding)
         )
 
     def _connecting_elements(self, finding: ReportedFinding) -> list[list[Element]]:

@@ -13,16 +13,16 @@ lazy from archlint.system.elements import Element
 
 
 def find_suppressing_waiver(
-    finding: ReportedFinding, ways: Sequence[Element], new_findings: NewFindings
+    finding: ReportedFinding, connecting: Sequence[Element], new_findings: NewFindings
 ) -> Suppressed | None:
-    """Return the suppression from a waiver on one of `ways`, the author's elements behind the finding, or None.
+    """Return the suppression from a waiver on one of `connecting`, the author's elements behind the finding, or None.
 
     A new waiver needs `--allow-new-ignores`. Only findings that follow from the change get here, so an existing one
     needs `at`.
     """
     change = new_findings.change
     request = change.context.request
-    for waiver in waivers_of(finding, ways, request.today):
+    for waiver in waivers_of(finding, connecting, request.today):
         waiver_index = waiver.path[-1]
         waiver_data = (waiver.system.document.data or {})["waivers"][waiver_index]
         if change.analysis(SuppressionDiff).is_new_waiver(waiver.system.name, waiver_data):

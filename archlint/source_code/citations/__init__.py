@@ -6,7 +6,7 @@ Code is only read. Cited lines can hold secrets, so nothing here runs, caches or
 - `spans.py` decides which lines a citation covers, and computes their fingerprint.
 - `history.py` finds the commit that wrote a citation, and `locating.py` finds its code today.
 - `following.py` follows a span into another revision, and `related.py` adds the uses of a cited constant.
-- `claims.py` says which cited values the readers can read, and `homes.py` and `finding.py` find each.
+- `claims.py` says which cited values the readers can read, and `definitions.py` and `claim_search.py` find each.
   `verification.py` checks them in one revision, and `verified_edits.py` in a change. These four load a parser.
 - `safeguards.py` and `numbers.py` are the text fallback for other values. `migrations.py` finds dropped constraints.
   `watched_edits.py` refines the text's edits, and `references.py` adds those of code that shares a name with it.
@@ -17,5 +17,5 @@ Code is only read. Cited lines can hold secrets, so nothing here runs, caches or
 - `new_retries.py` finds the writes that a change lets a retry duplicate, if `retry_focus.py` sees a sign of one.
   That needs no citation: `retry_search.py` chooses its files, `applications.py` splits them, and `text_callers.py`
   tells an edit near a write from one on its route.
-- `described.py` chooses the files for new work, and `pairing.py` tells added code from moved code.
+- `system_code.py` chooses the files for new work, and `pairing.py` tells added code from moved code.
 """

@@ -18,13 +18,13 @@ from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
 from archlint.source_code.budget import RunBudget
 from archlint.source_code.citations.claims import claims_of, declared_key
-from archlint.source_code.citations.described import DescribedCode
 from archlint.source_code.citations.following import FollowedSpan, Follower
 from archlint.source_code.citations.history import Commits
 from archlint.source_code.citations.job_edits import overridden_limits, unknown_options
 from archlint.source_code.citations.locating import Locator, LostReason, Timeline
 from archlint.source_code.citations.migrations import added_drops, dropped_constraints, may_declare_constraints
 from archlint.source_code.citations.missing import is_missing
+from archlint.source_code.citations.name_hints import name_hints_of
 from archlint.source_code.citations.new_work import WorkInCode, added_work
 from archlint.source_code.citations.references import References
 from archlint.source_code.citations.related import (
@@ -36,15 +36,15 @@ from archlint.source_code.citations.related import (
     names_near_edits,
     uses_of,
 )
-from archlint.source_code.citations.signs import signs_of
 from archlint.source_code.citations.snapshots import files_of, folders_of, path_from_root
 from archlint.source_code.citations.source_files import CodeFile, Unreadable, lines_gained
 from archlint.source_code.citations.spans import CodeSpan
+from archlint.source_code.citations.system_code import SystemCode
 from archlint.source_code.citations.touched import EditedCitation, Touched, UnlocatedCitation, without_repeats
 from archlint.source_code.citations.watched_edits import drops_key, is_harmless
 lazy from archlint.source_code.citations.constraint_text import PlacedConstraint
 lazy from archlint.source_code.citations.constraints import ConstraintChange
-lazy from archlint.source_code.citations.homes import codebase_of, difference_of, plain_home
+lazy from archlint.source_code.citations.definitions import cited_definition, codebase_of, difference_of
 lazy from archlint.source_code.citations.verified_edits import CitationChange, TextEdits
 
 _FEW_FILES = 20
@@ -56,10 +56,10 @@ class CodeChange:
 
     def __init__(self, difference: Difference) -> None:
         revision = difference if isinstance(difference, Revision) else None
-        self.root, self.before, self.after = files_of(difference)
+        self.root, self.base_files, self.head_files = files_of(difference)
         self.changed = [path_from_root(path, self.root) for path in difference.changed]
-        self._folders_before = folders_of(difference.tree, self.root)
-        self._folders_after = folders_of(difference.now, self.root)
+        self._base_folders = folders_of(difference.tree, self.root)
+        self._head_folders = folders_of(difference.now, self.root)
         self._revision = revision
         self._commits = Commits(revision.repository) if revision else None
         self._budget = RunBudget()
@@ -76,7 +76,7 @@ class CodeChange:
         """Return the citations in a manifest of the base revision."""
         tips = [self._revision.commit] if self._revision else []
         timeline = Timeline(
-            self.before, self._folders_before, self._commits, tips, lambda _: self.changed, self._budget, bool(tips)
+            self.base_files, self._base_folders, self._commits, tips, lambda _: self.changed, self._budget, bool(tips)
         )
         # The hook's shortcut and the comparison read the manifest separately, but must not both pay for its citations.
         locator = Locator(manifest, self.path_of(manifest.name), timeline)
@@ -89,7 +89,9 @@ class CodeChange:
             head = self._revision.head
             # Uncommitted files descend from HEAD, and from the other parents of a merge in progress.
             tips = [head.commit] if head.commit else [head.checkout.head, *head.checkout.merge_heads]
-        timeline = Timeline(self.after, self._folders_after, self._commits, tips, lambda _: self.changed, self._budget)
+        timeline = Timeline(
+            self.head_files, self._head_folders, self._commits, tips, lambda _: self.changed, self._budget
+        )
         return Locator(manifest, self.path_of(manifest.name), timeline)
 
     def path_of(self, name: str) -> str:
@@ -103,19 +105,25 @@ class CodeChange:
         return without_repeats([edit for value in base.values for edit in self._touched(value, base)])
 
     def _follower_for(self, base: Locator) -> Follower:
-        return Follower(self.before, self.after, lambda: (path for path in self.changed if path in base.served))
+        return Follower(
+            self.base_files, self.head_files, lambda: (path for path in self.changed if path in base.production_code)
+        )
 
     def _find_touched(self, value: CitedValue, base: Locator) -> list[Touched]:
         follower = self._follower(base)
         by_text = cache(lambda: list(self._text_edits(value, base, follower)))
         language = base.file_of(value).language
-        edited = [self.before(path) for path in self.changed if language_of(path) == language and path in base.served]
+        edited = [
+            self.base_files(path)
+            for path in self.changed
+            if language_of(path) == language and path in base.production_code
+        ]
         sources = partial(self._sources, language, base)
-        references = References(value, base, edited, (self.after, self._folders_after), follower, sources)
+        references = References(value, base, edited, (self.head_files, self._head_folders), follower, sources)
         if related := self._related_sources(value, base):
             edits = self._verified_edits(value, base, related, by_text, references)
             if all(edit.still_holds for edit in edits):
-                edits = overridden_limits(value, base, related, self.after, follower) or edits
+                edits = overridden_limits(value, base, related, self.head_files, follower) or edits
         else:
             edits = by_text() or references.doubts()
         drops = list(dropped_constraints(value, base, self._drops))
@@ -125,60 +133,62 @@ class CodeChange:
 
     def _find_sources(self, language: Language, base: Locator) -> list[str]:
         """Return the base's production code in one language. Without git, only that beside a changed file is known."""
-        beside = (path for changed in self.changed for path in self._folders_before(posixpath.dirname(changed)))
+        beside = (path for changed in self.changed for path in self._base_folders(posixpath.dirname(changed)))
         paths = self._revision.paths if self._revision else sorted(set(beside))
         suffixes = tuple(f".{suffix}" for suffix in language.suffixes)
-        return [path for path in paths if path.endswith(suffixes) and path in base.served]
+        return [path for path in paths if path.endswith(suffixes) and path in base.production_code]
 
     @cached_property
     def _lost_constraints(self) -> list[PlacedConstraint]:
-        paths = [path for path in self.changed if may_declare_constraints(path, self.before, self.after)]
+        paths = [path for path in self.changed if may_declare_constraints(path, self.base_files, self.head_files)]
         if not paths:
             return []
-        return ConstraintChange(paths, self.before, self.after, self._folders_before).lost
+        return ConstraintChange(paths, self.base_files, self.head_files, self._base_folders).lost
 
     @cached_property
     def _drops(self) -> list[CodeSpan]:
-        return [span for path in self.changed for span in added_drops(path, self.before, self.after)]
+        return [span for path in self.changed for span in added_drops(path, self.base_files, self.head_files)]
 
     def _verified_edits(
         self, value: CitedValue, base: Locator, paths: frozenset[str], by_text: TextEdits, references: References
     ) -> Sequence[Touched]:
-        before = codebase_of(self.before, self._folders_before)
-        difference = difference_of(before, codebase_of(self.after, self._folders_after), paths)
-        home = plain_home(value, base, before)
-        if home and difference.spares(home.definition):
+        base_code = codebase_of(self.base_files, self._base_folders)
+        difference = difference_of(base_code, codebase_of(self.head_files, self._head_folders), paths)
+        cited = cited_definition(value, base, base_code)
+        if cited and difference.spares(cited.definition):
             return references.doubts()
-        return CitationChange(value, base, self.after, difference, self._follower(base)).edits(
-            home, by_text, references
+        return CitationChange(value, base, self.head_files, difference, self._follower(base)).edits(
+            cited, by_text, references
         )
 
     def _related_sources(self, value: CitedValue, base: Locator) -> frozenset[str]:
         """Return the changed files that a verifiable value may depend on. Without any, nothing needs to be parsed."""
         file = base.file_of(value)
         paths = [path for path in self.changed if language_of(path) == file.language]
-        paths = [path for path in paths if path == file.path or path in base.served]
+        paths = [path for path in paths if path == file.path or path in base.production_code]
         if not paths or file.path in self._unreadable_in_base or not claims_of(value, base.data):
             return frozenset()
         may_have_moved = file.problem or value.citation.short_name not in file.text
         if may_have_moved or (file.path not in paths and self._may_touch(file, value, base)):
             return frozenset(paths)
-        own = {file, self.after(file.path)} if file.path in paths else {file}
-        others = (side(path) for path in paths for side in (self.before, self.after))
+        own = {file, self.head_files(file.path)} if file.path in paths else {file}
+        others = (files(path) for path in paths for files in (self.base_files, self.head_files))
         pairs = product(own, others)
         linked = (other.path for mine, other in pairs if may_refer_to(mine, other) or may_refer_to(other, mine))
-        reexported = (path for path in paths if is_reexported_to(file, self.before(path), self.before))
+        reexported = (path for path in paths if is_reexported_to(file, self.base_files(path), self.base_files))
         return frozenset((*linked, *reexported, *self._possible_destinations(file, paths)))
 
     def _possible_destinations(self, file: CodeFile, paths: Sequence[str]) -> Sequence[str]:
         """Return the paths that the change may move code of this file to."""
-        departed = file.distinct_lines - self.after(file.path).distinct_lines if file in self._edited else set()
+        departed = file.distinct_lines - self.head_files(file.path).distinct_lines if file in self._edited else set()
         if not departed:
             return ()
         if len(paths) <= _FEW_FILES:
             return paths
         return [
-            path for path in paths if departed & (self.after(path).distinct_lines - self.before(path).distinct_lines)
+            path
+            for path in paths
+            if departed & (self.head_files(path).distinct_lines - self.base_files(path).distinct_lines)
         ]
 
     def _text_edits(self, value: CitedValue, base: Locator, follower: Follower) -> Iterator[Touched]:
@@ -186,7 +196,7 @@ class CodeChange:
         file = base.file_of(value)
         # Code only moves between files of one known language, and not into tests.
         similar = (other for other in self._edited if other.language == file.language and other.language.suffixes)
-        may_be_edited = file in self._edited or any(other.path in base.served for other in similar)
+        may_be_edited = file in self._edited or any(other.path in base.production_code for other in similar)
         if not may_be_edited or not self._may_touch(file, value, base):
             return
         original = base.written(value)
@@ -213,9 +223,9 @@ class CodeChange:
         located = head.locate(value)
         if isinstance(located, LostReason) or located.new is None:
             return
-        paths = [path for path in self.changed if path in head.served]
-        files = [file for file in map(self.after, paths) if not file.problem]
-        backwards = Follower(self.after, self.before, lambda: paths)
+        paths = [path for path in self.changed if path in head.production_code]
+        files = [file for file in map(self.head_files, paths) if not file.problem]
+        backwards = Follower(self.head_files, self.base_files, lambda: paths)
         for span in (located.new, *_related_spans(located.new, value, head, files)):
             if span.file.path in self.changed and not backwards.follow(span).is_same:
                 yield span
@@ -227,7 +237,7 @@ class CodeChange:
         return (
             bool(file.problem)
             or file.path in self._unreadable_in_base
-            or _code_of(file) != _code_of(self.after(file.path))
+            or _code_of(file) != _code_of(self.head_files(file.path))
         )
 
     def _edits_of(
@@ -251,15 +261,15 @@ class CodeChange:
                 is_one_of_several = result.old.file in still_using
                 yield EditedCitation(value, result.old, result, is_related=True, is_indirect=is_one_of_several)
         if span.file in self._edited and any(value_at(base.data, path) != "none" for path in value.paths):
-            signs = [sign for path in value.paths for sign in signs_of(path)]
-            for result in map(follow, inputs_of(span, signs)):
+            hints = [hint for path in value.paths for hint in name_hints_of(path)]
+            for result in map(follow, inputs_of(span, hints)):
                 if not result.is_same:
                     yield EditedCitation(value, result.old, result, is_related=True, is_indirect=True)
 
     def _added_lines(self, base: Locator) -> Iterator[str]:
-        for path in (path for path in self.changed if path in base.served and language_of(path).suffixes):
-            file = self.after(path)
-            yield from (file.lines[line] for line in lines_gained(file, self.before(path)))
+        for path in (path for path in self.changed if path in base.production_code and language_of(path).suffixes):
+            file = self.head_files(path)
+            yield from (file.lines[line] for line in lines_gained(file, self.base_files(path)))
 
     def _may_touch(self, file: CodeFile, value: CitedValue, base: Locator) -> bool:
         """Return whether the change may edit the code of a citation, whose file is now `file`.
@@ -282,12 +292,12 @@ class CodeChange:
     @cached_property
     def _edited_names(self) -> set[str]:
         files = (file for file in self._edited if file.language.is_source)
-        return {name for file in files for name in names_near_edits(file, self.after(file.path))}
+        return {name for file in files for name in names_near_edits(file, self.head_files(file.path))}
 
     @cached_property
     def _edited(self) -> list[CodeFile]:
         """Return the base version of each file that the change edits or deletes."""
-        files = map(self.before, self.changed)
+        files = map(self.base_files, self.changed)
         return [file for file in files if file.problem not in (Unreadable.MISSING, Unreadable.OUTSIDE)]
 
     @cached_property
@@ -300,22 +310,22 @@ class CodeChange:
 
         `head` has that manifest's citations, and `manifests` are the file names of all manifests.
         """
-        code = self._described_code(head, manifests, exclude)
+        code = self._system_code(head, manifests, exclude)
         languages = set(code.languages)
         if languages:
             languages.update(map(language_of, ("schedule.yaml", "schedule.json")))  # these define schedules too
-        paths = [path for path in self.changed if language_of(path) in languages and code.is_served(path)]
+        paths = [path for path in self.changed if language_of(path) in languages and code.is_production_code(path)]
         # Work that moves here from another manifest's code isn't new either.
-        works = added_work([(self.before(path), self.after(path)) for path in paths])
-        works += unknown_options(paths, self.before, self.after)
+        works = added_work([(self.base_files(path), self.head_files(path)) for path in paths])
+        works += unknown_options(paths, self.base_files, self.head_files)
         return [work for work in works if code.owns(work.file.path)]
 
-    def code_cited_by(self, manifest: Source) -> DescribedCode:
-        return self._described_code(self.base_citations(read(manifest.content, manifest.name)), (), ())
+    def code_cited_by(self, manifest: Source) -> SystemCode:
+        return self._system_code(self.base_citations(read(manifest.content, manifest.name)), (), ())
 
-    def _described_code(self, head: Locator, manifests: Sequence[str], exclude: Sequence[Rules]) -> DescribedCode:
+    def _system_code(self, head: Locator, manifests: Sequence[str], exclude: Sequence[Rules]) -> SystemCode:
         folders = {posixpath.dirname(self.path_of(name)) for name in manifests}
-        return DescribedCode(head, folders, self.root, exclude)
+        return SystemCode(head, folders, self.root, exclude)
 
 
 @lru_cache(maxsize=1)  # the comparison reuses what the shortcut has parsed
@@ -353,9 +363,9 @@ def _related_spans(span: CodeSpan, value: CitedValue, locator: Locator, files: S
     """Return the code in these files that shares a constant with the cited span."""
     if not value.is_read:
         return []
-    served = [file for file in files if file.path in locator.served]
-    signs = [sign for path in value.paths for sign in signs_of(path)]
-    return [*uses_of(span, signs, served), *definitions_of(span, locator.numbers_of(value), served)]
+    production_files = [file for file in files if file.path in locator.production_code]
+    hints = [hint for path in value.paths for hint in name_hints_of(path)]
+    return [*uses_of(span, hints, production_files), *definitions_of(span, locator.numbers_of(value), production_files)]
 
 
 def _code_of(file: CodeFile) -> str:

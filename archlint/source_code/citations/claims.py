@@ -11,8 +11,8 @@ from archlint.manifest.citations import CitedValue
 from archlint.manifest.grammar import DURATIONS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import leaves, value_at
+from archlint.source_code.citations.name_hints import has_hint, name_hints_of
 from archlint.source_code.citations.numbers import DeclaredNumber, declared_numbers, shows
-from archlint.source_code.citations.signs import has_sign, signs_of
 from archlint.source_code.citations.spans import CodeSpan
 
 SAFEGUARDS = ("idempotency", "dedupe", "guard")
@@ -80,8 +80,8 @@ def shows_other_values(span: CodeSpan, value: CitedValue, data: dict[str, object
         return True
     for path, declared in leaves(value.paths[0], value_at(data, value.paths[0])):
         if path[-1] not in _NAMING_FIELDS and all(path != claim.path for claim in read):
-            names = (*signs_of(path), str(path[-1]), str(declared).lower())
-            is_named = has_sign(span.signature, [name for name in names if len(name) > len("none")])
+            names = (*name_hints_of(path), str(path[-1]), str(declared).lower())
+            is_named = has_hint(span.signature, [name for name in names if len(name) > len("none")])
             if is_named or any(shows(span, number) for number in declared_numbers(path, declared)):
                 return True
     return False

@@ -57,9 +57,9 @@ class ConstraintUse:
 class ConstraintChange:
     """What a change does to the unique constraints in the files at `paths`. `folders` lists those of the base."""
 
-    def __init__(self, paths: Iterable[str], before: Snapshot, after: Snapshot, folders: FolderLister) -> None:
-        self._edits = [(before(path), after(path)) for path in paths]
-        self._before = before
+    def __init__(self, paths: Iterable[str], base_files: Snapshot, head_files: Snapshot, folders: FolderLister) -> None:
+        self._edits = [(base_files(path), head_files(path)) for path in paths]
+        self._base_files = base_files
         self._folders = folders
 
     @cached_property
@@ -93,7 +93,7 @@ class ConstraintChange:
         folder, name = posixpath.split(file.path)
         # Prisma gives each migration a folder.
         in_folders = (posixpath.join(other, name) for other in self._folders(posixpath.dirname(folder)))
-        return map(self._before, islice(sorted({*self._folders(folder), *in_folders}), _MAX_MIGRATIONS))
+        return map(self._base_files, islice(sorted({*self._folders(folder), *in_folders}), _MAX_MIGRATIONS))
 
 
 def _only_in(constraints: Iterable[PlacedConstraint], others: Iterable[PlacedConstraint]) -> list[PlacedConstraint]:

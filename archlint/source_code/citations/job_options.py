@@ -19,12 +19,12 @@ _Reader = Callable[[str, str, ApplicationCode], list[JobOption] | None]
 class JobOptionChange:
     """The jobs in the file at `path`, before and after a change. Only that file and the `others` are read."""
 
-    def __init__(self, path: str, others: Collection[str], before: Snapshot, after: Snapshot) -> None:
+    def __init__(self, path: str, others: Collection[str], base_files: Snapshot, head_files: Snapshot) -> None:
         language = language_of(path).name
         paths = {path, *others}
         self._path = path
-        self._before = ApplicationCode(language, paths, lambda name: before(name).text)
-        self._after = ApplicationCode(language, paths, lambda name: after(name).text)
+        self._base_code = ApplicationCode(language, paths, lambda name: base_files(name).text)
+        self._head_code = ApplicationCode(language, paths, lambda name: head_files(name).text)
 
     def overriding(self, lines: range, *, is_job_limit: bool) -> CodeLine | None:
         """Return a new option that may override the limit on these lines of the base.
@@ -32,7 +32,7 @@ class JobOptionChange:
         Unless it is known that this `is_job_limit`, one of the job's limits must be on those lines.
         """
         cited = {(self._path, line) for line in lines}
-        for old, new in self._options_at(lines, self._before):
+        for old, new in self._options_at(lines, self._base_code):
             own = {option.spelling for option in old if option.is_limit and not option.lines.isdisjoint(cited)}
             # A limit that is now written in another way is compared by its number.
             is_kept = own <= {option.spelling for option in new}
@@ -43,7 +43,7 @@ class JobOptionChange:
 
     def unknown(self, lines: range) -> CodeLine | None:
         """Return a new, unknown option of an existing job that runs these lines of the head."""
-        added = (option for old, new in self._options_at(lines, self._after) for option in _added(old, new))
+        added = (option for old, new in self._options_at(lines, self._head_code) for option in _added(old, new))
         return next((option.place for option in added if not option.is_known), None)
 
     def _options_at(self, lines: range, code: ApplicationCode) -> list[tuple[list[JobOption], list[JobOption]]]:
@@ -57,7 +57,7 @@ class JobOptionChange:
             return self._pairs(names, lambda *job: list(unread_options(*job)))
 
     def _pairs(self, names: list[str], read: _Reader) -> list[tuple[list[JobOption], list[JobOption]]]:
-        pairs = ((read(name, self._path, self._before), read(name, self._path, self._after)) for name in names)
+        pairs = ((read(name, self._path, self._base_code), read(name, self._path, self._head_code)) for name in names)
         return [(old, new) for old, new in pairs if old is not None and new is not None]
 
 

@@ -17,9 +17,9 @@ from archlint.manifest.text.tree import value_at
 from archlint.source_code.budget import RunBudget
 from archlint.source_code.citations.following import FollowedSpan, Follower
 from archlint.source_code.citations.history import Anchor, Commits, ManifestHistory, mentions_of
+from archlint.source_code.citations.name_hints import has_hint, name_hints_of
 from archlint.source_code.citations.numbers import DeclaredNumber, declared_numbers, has_schedule, shows
-from archlint.source_code.citations.served import ServedCode
-from archlint.source_code.citations.signs import has_sign, signs_of
+from archlint.source_code.citations.production_code import ProductionCode
 from archlint.source_code.citations.snapshots import FolderLister, Snapshot, cited_file_in, possible_paths
 from archlint.source_code.citations.source_files import CodeFile, Unreadable
 from archlint.source_code.citations.spans import CodeSpan, cited_span, moved_span
@@ -79,7 +79,9 @@ class Locator:
         self.document = document
         self.path = path
         self.values = cited_values(document)
-        self.served = ServedCode.around(possible for value in self.values for possible in self.paths_of(value))
+        self.production_code = ProductionCode.around(
+            possible for value in self.values for possible in self.paths_of(value)
+        )
         self.written = cache(self._find_written)
         self.timeline = timeline
         self._follower = cache(self._follower_from)
@@ -134,7 +136,11 @@ class Locator:
         assert commits is not None
 
         def destinations() -> Iterator[str]:
-            paths = [path for path in commits.repository.changed_between(written.commit, commit) if path in self.served]
+            paths = [
+                path
+                for path in commits.repository.changed_between(written.commit, commit)
+                if path in self.production_code
+            ]
             commits.load((commit, path) for path in paths if language_of(path) == written.span.file.language)
             yield from paths
 
@@ -148,7 +154,7 @@ class Locator:
 
     def _destinations(self, commit: str) -> list[str]:
         """Return the files that cited code may have moved to since the commit."""
-        return [path for path in self.timeline.changed_since(commit) if path in self.served]
+        return [path for path in self.timeline.changed_since(commit) if path in self.production_code]
 
     @cached_property
     def anchors(self) -> dict[CitedValue, Anchor]:
@@ -279,8 +285,8 @@ class Locator:
         if span is None:
             return False
         declared = [path for path in value.paths if value_at(self.data, path) != "none"]
-        typical_names = [sign for path in declared for sign in signs_of(path)]
-        if has_sign(span.signature, typical_names) or any(shows(span, number) for number in self.numbers_of(value)):
+        typical_names = [hint for path in declared for hint in name_hints_of(path)]
+        if has_hint(span.signature, typical_names) or any(shows(span, number) for number in self.numbers_of(value)):
             return True
         if value.is_read and (typical_names or self.lacks_number(value, span)):
             return False

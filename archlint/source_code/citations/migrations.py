@@ -9,7 +9,7 @@ from archlint.knowledge.languages import is_source_code, language_of
 from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.following import FollowedSpan
 from archlint.source_code.citations.locating import Locator, LostReason
-from archlint.source_code.citations.served import is_test
+from archlint.source_code.citations.production_code import is_test
 from archlint.source_code.citations.snapshots import Snapshot
 from archlint.source_code.citations.spans import CodeSpan, extent_of
 from archlint.source_code.citations.touched import CodeVerdict, EditedCitation
@@ -24,22 +24,24 @@ _NAME_BY_POSITION = (
 _TYPICAL_NAME = r"(?i)\b((?:ix|idx|uq|ux|uk|uniq|unique|index)_\w+|\w+_(?:idx|uniq|unique|index))\b"
 
 
-def may_declare_constraints(path: str, before: Snapshot, after: Snapshot) -> bool:
+def may_declare_constraints(path: str, base_files: Snapshot, head_files: Snapshot) -> bool:
     """Return whether a changed file may be a model, a schema or a migration with a constraint."""
     is_code = is_source_code(path) or path.endswith((".sql", ".prisma"))
     if not is_code or is_test(path):
         return False
-    return any(re.search(rf"{_CONSTRAINT}|@id\b|OneToOne|AlterField", side(path).text) for side in (before, after))
+    return any(
+        re.search(rf"{_CONSTRAINT}|@id\b|OneToOne|AlterField", files(path).text) for files in (base_files, head_files)
+    )
 
 
-def added_drops(path: str, before: Snapshot, after: Snapshot) -> Iterator[CodeSpan]:
+def added_drops(path: str, base_files: Snapshot, head_files: Snapshot) -> Iterator[CodeSpan]:
     """Yield the statements that a change adds to a file, and that drop an index or a constraint."""
-    if not language_of(path).suffixes or not DROP.search(after(path).text) or is_test(path):
+    if not language_of(path).suffixes or not DROP.search(head_files(path).text) or is_test(path):
         return
-    file = after(path)
+    file = head_files(path)
     for line, code in enumerate(file.lines):
         span = extent_of(file, range(line, line + 1)) if DROP.search(code) else None
-        if span and not any(before(path).find(span.signature)):
+        if span and not any(base_files(path).find(span.signature)):
             yield span
 
 

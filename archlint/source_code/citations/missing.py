@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.claims import claims_of
 from archlint.source_code.citations.locating import Locator, LostReason
-from archlint.source_code.citations.signs import has_sign, signs_of
+from archlint.source_code.citations.name_hints import has_hint, name_hints_of
 from archlint.source_code.citations.source_files import decorators_start
 from archlint.source_code.citations.spans import span_of
 lazy from archlint.source_code.citations.verification import Verification, verify
@@ -50,7 +50,7 @@ def _may_have_left_its_definition(value: CitedValue, locator: Locator) -> bool:
     if not name or value.citation.fingerprint or file.path not in locator.timeline.changed_since(""):
         return False
     claims = (claim for claim in claims_of(value, locator.data) if claim.is_main and claim.kind != "guard")
-    signs = [sign for claim in claims for sign in signs_of(claim.path)]
+    hints = [hint for claim in claims for hint in name_hints_of(claim.path)]
     heads = (line for line, code in enumerate(file.lines) if name in code)
     blocks = (span_of(file, file.block(decorators_start(file, line))) for line in heads)
-    return bool(signs) and not any(has_sign(block.signature, signs) for block in blocks)
+    return bool(hints) and not any(has_hint(block.signature, hints) for block in blocks)

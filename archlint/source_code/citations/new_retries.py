@@ -29,7 +29,7 @@ class LocatedWrite(NamedTuple):
 
 
 def added_retried_writes(
-    language: str, focuses: Mapping[tuple[str, ...], Collection[str] | None], before: Snapshot, after: Snapshot
+    language: str, focuses: Mapping[tuple[str, ...], Collection[str] | None], base_files: Snapshot, head_files: Snapshot
 ) -> list[LocatedWrite]:
     """Return the new retried writes in one language. `focuses` has the paths of each edited application.
 
@@ -40,7 +40,7 @@ def added_retried_writes(
         code = ApplicationCode(language, paths, lambda path: files(path).text)
         return retried_writes(code, focus, reads_options=True)
 
-    heads = {paths: search(paths, after, focus) for paths, focus in focuses.items()}
+    heads = {paths: search(paths, head_files, focus) for paths, focus in focuses.items()}
     for path, line in (place for head in heads.values() for place in head.unfollowed):
         debug("retries in %s:%d can't be followed", path, line + 1)
     if not any(map(_at_stake_in, heads.values())):
@@ -53,28 +53,34 @@ def added_retried_writes(
         focus = focuses[paths]
         if focus is not None:
             # The same retry may have taken another route before, or been in a file that no longer has it.
-            edited = {path for path in paths if is_source_code(path) and before(path).content != after(path).content}
-            head = head if _at_stake_in(head) else search(paths, after, edited)
+            edited = {
+                path for path in paths if is_source_code(path) and base_files(path).content != head_files(path).content
+            }
+            head = head if _at_stake_in(head) else search(paths, head_files, edited)
             focus = edited.union(*(write.files for write in _at_stake_in(head)))
-        base = search(paths, before, focus)
+        base = search(paths, base_files, focus)
         # Repairing a syntax error adds no risk.
         unknown = {path for path, _ in base.unfollowed} - {path for path, _ in head.unfollowed}
-        added += (_located(write, after) for write in _writes_in(head) if unknown.isdisjoint(write.files))
-        removed += (_located(write, before) for write in _writes_in(base))
-        with_options += (_located(write, after) for write in _with_new_options(head, base, before, after))
-    keys = _keys(before, after)
+        added += (_located(write, head_files) for write in _writes_in(head) if unknown.isdisjoint(write.files))
+        removed += (_located(write, base_files) for write in _writes_in(base))
+        with_options += (_located(write, head_files) for write in _with_new_options(head, base, base_files, head_files))
+    keys = _keys(base_files, head_files)
     sources = filter(is_source_code, (path for paths in heads for path in paths))
-    edits = ((before(path), after(path)) for path in sources if before(path).content != after(path).content)
+    edits = (
+        (base_files(path), head_files(path)) for path in sources if base_files(path).content != head_files(path).content
+    )
     guards = cache(lambda: {name for old, new in edits for name in guarding_names(old, new, lambda _: ())})
     new = unpaired(added, removed, keys)
-    edited_guards = (located for located in added if located not in new and _has_edited_guard(located, guards, after))
+    edited_guards = (
+        located for located in added if located not in new and _has_edited_guard(located, guards, head_files)
+    )
     doubtful = (located for located in (*new, *edited_guards) if located.write.doubt)
     # A doubt that becomes certain is a new risk.
     return [*unpaired(_certain(added), _certain(removed), keys), *doubtful, *with_options]
 
 
 def _with_new_options(
-    head: RetriedWrites, base: RetriedWrites, before: Snapshot, after: Snapshot
+    head: RetriedWrites, base: RetriedWrites, base_files: Snapshot, head_files: Snapshot
 ) -> Iterator[RetriedWrite]:
     """Yield each write whose job gains or changes an unknown option. That option is where it may be retried."""
     units = {write.unit for write in head.in_jobs}
@@ -84,14 +90,14 @@ def _with_new_options(
         predecessors = (old for old in base.in_jobs if old.unit == write.unit or not (is_existing or old.unit in units))
         spellings = {option.spelling for old in predecessors for option in old.options}
         new = [option for option in write.options if not option.is_known and option.spelling not in spellings]
-        added = [option for option in new if _is_added(option, before, after)]
+        added = [option for option in new if _is_added(option, base_files, head_files)]
         if options := added or (new if is_existing else []):
             yield replace(write, retried_at=options[0].place)
 
 
-def _is_added(option: JobOption, before: Snapshot, after: Snapshot) -> bool:
+def _is_added(option: JobOption, base_files: Snapshot, head_files: Snapshot) -> bool:
     path, _ = option.place
-    return any((path, line) in option.lines for line in lines_gained(after(path), before(path)))
+    return any((path, line) in option.lines for line in lines_gained(head_files(path), base_files(path)))
 
 
 def _at_stake_in(found: RetriedWrites) -> tuple[RetriedWrite, ...]:
@@ -122,14 +128,16 @@ def _located(write: RetriedWrite, files: Snapshot) -> LocatedWrite:
     return LocatedWrite(write, extent_of(files(path), lines) or span_of(files(path), lines))
 
 
-def _keys(before: Snapshot, after: Snapshot) -> tuple[Callable[[LocatedWrite], Hashable], ...]:
+def _keys(base_files: Snapshot, head_files: Snapshot) -> tuple[Callable[[LocatedWrite], Hashable], ...]:
     """Return the keys that pair a write with its old self, the strictest first."""
 
     def renamed(located: LocatedWrite) -> Hashable:
-        return located if _is_in_both(located, before, after) else (_kind(located), located.write.place[0])
+        return located if _is_in_both(located, base_files, head_files) else (_kind(located), located.write.place[0])
 
     def moved(located: LocatedWrite) -> Hashable:
-        return located if _is_in_both(located, before, after) else (_kind(located), located.statement.signature)
+        return (
+            located if _is_in_both(located, base_files, head_files) else (_kind(located), located.statement.signature)
+        )
 
     return (
         lambda located: (_kind(located), _function(located), located.write.unit, located.statement.signature),
@@ -151,8 +159,8 @@ def _function(located: LocatedWrite) -> tuple[str, str]:
     return located.write.place[0], located.write.function
 
 
-def _is_in_both(located: LocatedWrite, before: Snapshot, after: Snapshot) -> bool:
+def _is_in_both(located: LocatedWrite, base_files: Snapshot, head_files: Snapshot) -> bool:
     """Return whether the write's file has its function in both revisions, so that it was neither renamed nor moved."""
     path, _ = located.write.place
     name = re.escape(located.write.function.rstrip("?!"))
-    return all(re.search(rf"\b{name}\b", files(path).text) for files in (before, after))
+    return all(re.search(rf"\b{name}\b", files(path).text) for files in (base_files, head_files))

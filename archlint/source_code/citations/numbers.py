@@ -14,7 +14,7 @@ from archlint.knowledge.words import word_list
 from archlint.manifest.grammar import DURATIONS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import leaves
-from archlint.source_code.citations.signs import arguments_with, signs_of
+from archlint.source_code.citations.name_hints import arguments_with, name_hints_of
 from archlint.source_code.citations.source_files import CLOSING
 from archlint.source_code.citations.spans import CodeSpan
 lazy from archlint.manifest.formatting import format_duration
@@ -67,7 +67,7 @@ def declared_numbers(path: Path, value: object) -> list[DeclaredNumber]:
 
 def shows(span: CodeSpan, declared: DeclaredNumber) -> bool:
     """Return whether the span has the declared number, in any unit."""
-    return any(_conversion(literal, declared) for literal in _literals(span, signs_of(declared.path)))
+    return any(_conversion(literal, declared) for literal in _literals(span, name_hints_of(declared.path)))
 
 
 def is_declared_as(value: object, declared: DeclaredNumber) -> bool:
@@ -92,7 +92,9 @@ def replacement(declared: DeclaredNumber, cited: CodeSpan, old: CodeSpan, new: C
     was cited, which still has the number if an earlier change replaced it in `old`.
     """
     source = old if shows(old, declared) else cited
-    matching = [literal for literal in _literals(source, signs_of(declared.path)) if _conversion(literal, declared)]
+    matching = [
+        literal for literal in _literals(source, name_hints_of(declared.path)) if _conversion(literal, declared)
+    ]
     if len(matching) != 1:
         return None
     if not _time_units(source) == _time_units(old) == _time_units(new):
@@ -145,12 +147,12 @@ def in_declared_unit(amount: float, declared: DeclaredNumber) -> int | float | s
     return f"{number:.15g}{declared.unit}"
 
 
-def _literals(span: CodeSpan, signs: Sequence[str] = ()) -> list[_Literal]:
-    """Return the numbers in a span. If some arguments have one of `signs` in their name, return only theirs."""
+def _literals(span: CodeSpan, hints: Sequence[str] = ()) -> list[_Literal]:
+    """Return the numbers in a span. If some arguments have one of `hints` in their name, return only theirs."""
     if has_schedule(span):
         return []
     tokens = span.tokens
-    wanted = {index for argument in arguments_with(signs, tokens) for index in argument}
+    wanted = {index for argument in arguments_with(hints, tokens) for index in argument}
     # The extra token per line is its line break.
     line_of_token = [line for line in span.code_lines for _ in range(len(span.file.tokens(line)) + 1)]
     literals = []

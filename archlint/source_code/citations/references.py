@@ -13,8 +13,8 @@ from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.claims import claims_of, declared_key
 from archlint.source_code.citations.following import FollowedSpan, Follower
 from archlint.source_code.citations.locating import Locator
+from archlint.source_code.citations.name_hints import name_hints_of
 from archlint.source_code.citations.nearby import nearest_paths
-from archlint.source_code.citations.signs import signs_of
 from archlint.source_code.citations.snapshots import FolderLister, Snapshot
 from archlint.source_code.citations.source_files import CodeFile, lines_gained
 from archlint.source_code.citations.spans import MAX_EXTENT, CodeSpan, extent_of
@@ -24,7 +24,7 @@ from archlint.source_code.readers.outcomes import Happening
 from archlint.source_code.retries.neighbours import import_name, plain_words
 lazy from archlint.source_code.citations.constraint_text import PlacedConstraint
 lazy from archlint.source_code.citations.constraints import ConstraintUse
-lazy from archlint.source_code.citations.homes import codebase_of, difference_of
+lazy from archlint.source_code.citations.definitions import codebase_of, difference_of
 lazy from archlint.source_code.citations.verification import why_unverifiable
 lazy from archlint.source_code.references import callers, helpers, marker_helpers, moved_calls, safeguards
 lazy from archlint.source_code.references.cited_code import ChangedReference, CitedCode
@@ -69,14 +69,14 @@ class References:
         value: CitedValue,
         base: Locator,
         edited: Sequence[CodeFile],
-        after: tuple[Snapshot, FolderLister],
+        head: tuple[Snapshot, FolderLister],
         follower: Follower,
         list_sources: Callable[[], Sequence[str]],
     ) -> None:
         self._value = value
         self._base = base
         self._edited = edited
-        self._after, self._folders_after = after
+        self._head_files, self._head_folders = head
         self._follower = follower
         self._list_sources = list_sources
         self._key = declared_key(value, base.data)
@@ -144,7 +144,7 @@ class References:
 
     def _may_be_used_nearby(self, edited: CodeFile) -> bool:
         """Return whether the cited file names the edited one or a way to its edit, or a nearby file names the edit."""
-        after = self._after(edited.path)
+        after = self._head_files(edited.path)
         definitions = edited_definitions(edited, after)
         if not definitions:
             return False
@@ -167,7 +167,7 @@ class References:
 
     def _may_share_a_name(self, file: CodeFile, other: CodeFile) -> bool:
         """Return whether a file may use or define what is edited in another. It only needs the raw text."""
-        edited = _edited_functions(other, self._after(other.path))
+        edited = _edited_functions(other, self._head_files(other.path))
         if file is other or any(name in file.text for name in edited.defined) or _imports_default(file, other):
             return True
         # A definition's name follows no dot, apart from `def self.pay` and `exports.pay`.
@@ -180,28 +180,28 @@ class References:
         own_names = cited.defined | {self._value.citation.short_name}
         paths = set()
         for file in self._edited:
-            edited = _edited_functions(file, self._after(file.path))
+            edited = _edited_functions(file, self._head_files(file.path))
             is_default = _imports_default(span.file, file, cited.words)
             if file is span.file or own_names & edited.called or edited.defined & cited.words or is_default:
                 paths.add(file.path)
         return frozenset(paths)
 
     @property
-    def _before(self) -> Codebase:
+    def _base_code(self) -> Codebase:
         return codebase_of(self._base.timeline.files, self._base.timeline.folders)
 
     def _cited_code(self, span: CodeSpan, paths: frozenset[str]) -> Iterator[CitedCode]:
         """Yield the cited lines of each definition, with the change of the files at these paths."""
-        difference = difference_of(self._before, codebase_of(self._after, self._folders_after), paths)
-        module = self._before.module(span.file.path)
-        signs = [sign for claim in claims_of(self._value, self._base.data) for sign in signs_of(claim.path)]
-        for home in module.definitions_at(span.lines) if module else ():
-            yield CitedCode(home, span.lines, signs, self._key, difference)
+        difference = difference_of(self._base_code, codebase_of(self._head_files, self._head_folders), paths)
+        module = self._base_code.module(span.file.path)
+        hints = [hint for claim in claims_of(self._value, self._base.data) for hint in name_hints_of(claim.path)]
+        for definition in module.definitions_at(span.lines) if module else ():
+            yield CitedCode(definition, span.lines, hints, self._key, difference)
 
     def _dependencies_of(self, cited: CitedCode) -> Dependencies:
-        names = (_edited_functions(file, self._after(file.path)).defined for file in self._edited)
+        names = (_edited_functions(file, self._head_files(file.path)).defined for file in self._edited)
         scope = SearchScope(self._nearby, [file.path for file in self._edited], frozenset().union(*names))
-        return Dependencies(cited.inputs, cited.home, self._before, scope)
+        return Dependencies(cited.inputs, cited.home, self._base_code, scope)
 
     def _edits(self, span: CodeSpan, traced: Container[object], *, is_read: bool) -> Iterator[_Edit]:
         searches = (
@@ -235,7 +235,7 @@ class References:
 
     def _doubt(self, span: CodeSpan, happening: Happening, place: tuple[str, int] | None) -> EditedCitation:
         current = self._follower.follow(span).new
-        evidence = extent_of(self._after(place[0]), range(place[1], place[1] + 1)) if place else None
+        evidence = extent_of(self._head_files(place[0]), range(place[1], place[1] + 1)) if place else None
         verdict = CodeVerdict(
             self._value.paths[0],
             happening,

@@ -7,8 +7,8 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import lru_cache
 
+from archlint.source_code.citations.name_hints import arguments_with, has_hint
 from archlint.source_code.citations.numbers import DeclaredNumber, shows
-from archlint.source_code.citations.signs import arguments_with, has_sign
 from archlint.source_code.citations.source_files import CodeFile
 from archlint.source_code.citations.spans import CodeSpan, definition_around, extent_of, span_of
 
@@ -23,10 +23,10 @@ _CLASS_KEYWORDS = ("class", "module", "trait", "record", r"\(this")
 _IMPORT = re.compile(r"\s*(?:import|from|use|using|export\s*\{)\b")
 
 
-def uses_of(span: CodeSpan, signs: Sequence[str], files: Iterable[CodeFile]) -> Iterator[CodeSpan]:
+def uses_of(span: CodeSpan, hints: Sequence[str], files: Iterable[CodeFile]) -> Iterator[CodeSpan]:
     """Yield the lines of these files that use the constant or variable which the span sets.
 
-    A variable only counts if its name contains one of `signs`, such as `timeout`, or it holds a mapping or list.
+    A variable only counts if its name contains one of `hints`, such as `timeout`, or it holds a mapping or list.
     """
     assignment = _ASSIGNMENT.match(span.file.lines[span.lines.start]) if span.file.language.is_source else None
     if assignment is None or _is_keyword_argument(span):
@@ -40,7 +40,7 @@ def uses_of(span: CodeSpan, signs: Sequence[str], files: Iterable[CodeFile]) -> 
             if not is_own and _definitions(name, file):  # that file has its own constant of this name
                 continue
             yield from (use for use in _lines_with(name, file, range(len(file.lines))) if not use.overlaps(span))
-    elif has_sign(name, signs) or assignment["first"] in ("{", "["):
+    elif has_hint(name, hints) or assignment["first"] in ("{", "["):
         # A local variable can only be used in the rest of its block.
         parent = span.file.parent(span.lines.start)
         if parent is not None and any(file.path == span.file.path for file in files):
@@ -66,12 +66,12 @@ def definitions_of(span: CodeSpan, numbers: Sequence[DeclaredNumber], files: Ite
                     yield definition
 
 
-def inputs_of(span: CodeSpan, signs: Sequence[str]) -> Iterator[CodeSpan]:
+def inputs_of(span: CodeSpan, hints: Sequence[str]) -> Iterator[CodeSpan]:
     """Yield the earlier assignments in the span's function that its value is computed from."""
     file = span.file
     start = definition_around(file, span.lines.start)
     tokens = span.tokens
-    names = {tokens[index] for argument in arguments_with(signs, tokens) for index in argument} or set(tokens)
+    names = {tokens[index] for argument in arguments_with(hints, tokens) for index in argument} or set(tokens)
     for line in reversed(range(span.lines.start if start is None else start + 1, span.lines.start)):
         assignment = _ASSIGNMENT.match(file.lines[line])
         source = extent_of(file, range(line, line + 1)) if assignment and assignment["name"] in names else None

@@ -50,40 +50,40 @@ _JOB_METHOD = re.compile(r"\b(?:def|function|async) (?:perform|handle|run|proces
 Edit = tuple[CodeFile, CodeFile]
 
 
-def retry_focus(edits: Sequence[Edit], paths: Sequence[str], after: Snapshot) -> set[str] | None:
+def retry_focus(edits: Sequence[Edit], paths: Sequence[str], head_files: Snapshot) -> set[str] | None:
     """Return the files of which a new retried write must pass through one, or None if it may be anywhere.
 
     `paths` are the application's files, and `edits` are those of them that change.
     """
-    if any(_acts_from_afar(old, new) or _acts_from_afar(new, old) for old, new in edits):
-        has_write = any(may_write(after(path).text) for path in paths if is_source_code(path))
+    if any(_may_affect_other_code(old, new) or _may_affect_other_code(new, old) for old, new in edits):
+        has_write = any(may_write(head_files(path).text) for path in paths if is_source_code(path))
         return None if has_write else set()
-    neighbours = FileNeighbours(paths, lambda path: after(path).text)
+    neighbours = FileNeighbours(paths, lambda path: head_files(path).text)
     focus: set[str] = set()
     for old, new in edits:
-        files = _files_on_routes(old, new, neighbours, after) if new.language.is_source else set()
-        files |= _heirs_near_writes(old, new, paths, neighbours, after)
+        files = _files_on_routes(old, new, neighbours, head_files) if new.language.is_source else set()
+        files |= _subclasses_near_writes(old, new, paths, neighbours, head_files)
         if files and _code_of(old) != _code_of(new):
             focus |= files
     return focus
 
 
-def _heirs_near_writes(
-    old: CodeFile, new: CodeFile, paths: Sequence[str], neighbours: FileNeighbours, after: Snapshot
+def _subclasses_near_writes(
+    old: CodeFile, new: CodeFile, paths: Sequence[str], neighbours: FileNeighbours, head_files: Snapshot
 ) -> set[str]:
     """Return the files of the jobs that may write, and inherit options from an edited class or mixin."""
     if old.problem or not (_may_edit_options(old, new) or _may_edit_options(new, old)):
         return set()
-    heirs: set[str] = set()
+    subclass_files: set[str] = set()
     parents = [new]
     for parent in parents:
         for name in classes_in(parent.text):
             inherits = re.compile(rf"{_INHERITS}\b{name}\b")
-            for file in map(after, filter(is_source_code, paths)):
-                if file.path not in heirs and name in file.text and inherits.search(file.text):
-                    heirs.add(file.path)
+            for file in map(head_files, filter(is_source_code, paths)):
+                if file.path not in subclass_files and name in file.text and inherits.search(file.text):
+                    subclass_files.add(file.path)
                     parents.append(file)
-    return set(filter(neighbours.writes_near, heirs))
+    return set(filter(neighbours.writes_near, subclass_files))
 
 
 def _may_edit_options(file: CodeFile, other: CodeFile) -> bool:
@@ -94,21 +94,21 @@ def _may_edit_options(file: CodeFile, other: CodeFile) -> bool:
     return any(not _JOB_METHOD.search(_text_of(file, file.parents(line))) for line in edited)
 
 
-def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, after: Snapshot) -> set[str]:
+def _files_on_routes(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, head_files: Snapshot) -> set[str]:
     """Return the files of which a retried write passes through one, if an edit of this file adds it."""
-    is_on_route = neighbours.writes_near(new.path) and _may_edit_route(old, new, neighbours, after)
+    is_on_route = neighbours.writes_near(new.path) and _may_edit_route(old, new, neighbours, head_files)
     files = {new.path} if is_on_route else set()
     # No route passes through an interface, or a file that only creates the provider's client. But it may need them.
     files |= neighbours.writes_behind(new.path)
     if not files and has_sign("payment provider", _text_of(new, _lines_only_in(new, old))):
         files = neighbours.writes_using(new.path)
     # Nor does one pass through a model, whose method or constant may be the write's guard.
-    if names := guarding_names(old, new, lambda name: map(after, neighbours.having(name))):
+    if names := guarding_names(old, new, lambda name: map(head_files, neighbours.having(name))):
         files |= neighbours.routes_testing(names)
     return files
 
 
-def _may_edit_route(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, after: Snapshot) -> bool:
+def _may_edit_route(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, head_files: Snapshot) -> bool:
     """Return whether a file has a job, a retry or a write, or its edit is in code that may call a write."""
     if has_sign("payment provider", new.text) or has_sign("certain key", new.text):
         return True
@@ -116,13 +116,13 @@ def _may_edit_route(old: CodeFile, new: CodeFile, neighbours: FileNeighbours, af
     if has_sign("retry or job", "\n".join(line for line in new.lines if not _IMPORT.match(line))):
         return True
     writes = neighbours.writes_near(new.path)
-    names = {name for path in writes for name in entry_names(after(path), writing_names(after(path)))}
+    names = {name for path in writes for name in entry_names(head_files(path), writing_names(head_files(path)))}
     if edits_caller(old, new, names):
         return True
     if not may_retry(new.text):  # only a retry reaches a write through another file
         return False
     between = (path for path in neighbours.used_by(new.path) if not writes.isdisjoint(neighbours.used_by(path)))
-    return edits_caller(old, new, names.union(*(entry_names(after(path), names) for path in between)))
+    return edits_caller(old, new, names.union(*(entry_names(head_files(path), names) for path in between)))
 
 
 def _code_of(file: CodeFile) -> list[tuple[int, str]]:
@@ -140,7 +140,7 @@ def _text_of(file: CodeFile, lines: Iterable[int]) -> str:
     return "\n".join(file.lines[line] for line in lines)
 
 
-def _acts_from_afar(file: CodeFile, other: CodeFile) -> bool:
+def _may_affect_other_code(file: CodeFile, other: CodeFile) -> bool:
     """Return whether the lines that only `file` has may set the retries or the key of code that it doesn't call."""
     if not file.language.is_source and not may_set_retries(file.path, file.text):
         return False

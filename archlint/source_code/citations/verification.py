@@ -9,10 +9,10 @@ from archlint.common.records import dataclass, replace
 from archlint.manifest.citations import CitedValue
 from archlint.manifest.grammar import DURATIONS
 from archlint.manifest.text.credentials import names_a_secret
+from archlint.source_code.citations.claim_search import ClaimFinder, verifier_of
 from archlint.source_code.citations.claims import CodeClaim, claims_of, shows_other_values
-from archlint.source_code.citations.finding import ClaimFinder, verifier_of
+from archlint.source_code.citations.definitions import cited_name, codebase_of, difference_of
 from archlint.source_code.citations.following import FollowedSpan
-from archlint.source_code.citations.homes import cited_name, codebase_of, difference_of
 from archlint.source_code.citations.locating import Locator
 from archlint.source_code.citations.numbers import in_declared_unit
 from archlint.source_code.citations.snapshots import Snapshot
@@ -49,12 +49,14 @@ class DefinitionName(NamedTuple):
     text: str
 
 
-def verdict_of(outcome: EditOutcome, claim: CodeClaim, files: Snapshot, before: Snapshot | None = None) -> CodeVerdict:
-    """Return an outcome in the manifest's terms. Its evidence is a line that `before` lacks, if there is one."""
+def verdict_of(
+    outcome: EditOutcome, claim: CodeClaim, files: Snapshot, base_files: Snapshot | None = None
+) -> CodeVerdict:
+    """Return an outcome in the manifest's terms. Its evidence is a line that `base_files` lack, if there is one."""
     if outcome.standing is Standing.HOLDS:
         return CodeVerdict(claim.path, target=outcome.target)
     spans = [span for path, line in outcome.lines if (span := span_at(files, path, line))]
-    new = (span for span in spans if before and not any(before(span.file.path).find(span.signature)))
+    new = (span for span in spans if base_files and not any(base_files(span.file.path).find(span.signature)))
     span = span_at(files, *outcome.place) if outcome.place else None
     numbers: tuple[int | float | str, ...] = ()
     if number := claim.number:

@@ -6,10 +6,10 @@ from collections.abc import Callable, Iterator, Sequence
 
 from archlint.common.records import replace
 from archlint.manifest.citations import CitedValue
+from archlint.source_code.citations.claim_search import ClaimFinder, readers_for, verifier_of
 from archlint.source_code.citations.claims import claims_of, shows_other_values
-from archlint.source_code.citations.finding import ClaimFinder, readers_for, verifier_of
+from archlint.source_code.citations.definitions import CitedDefinition
 from archlint.source_code.citations.following import FollowedSpan, Follower
-from archlint.source_code.citations.homes import CitedHome
 from archlint.source_code.citations.locating import Locator
 from archlint.source_code.citations.missing import is_missing
 from archlint.source_code.citations.references import References
@@ -30,7 +30,7 @@ _FEW_FILES = 5
 
 
 class CitationChange:
-    """One citation of the `base`, and the `difference` between its code and the files `after` the change.
+    """One citation of the `base`, and the `difference` between its code and the `head_files`.
 
     Traces follow the changed files, or only those in `followed`.
     """
@@ -39,38 +39,40 @@ class CitationChange:
         self,
         value: CitedValue,
         base: Locator,
-        after: Snapshot,
+        head_files: Snapshot,
         difference: CodeDifference,
         follower: Follower,
         followed: frozenset[str] | None = None,
     ) -> None:
         self._value = value
         self._base = base
-        self._before = base.timeline.files
-        self._after = after
+        self._base_files = base.timeline.files
+        self._head_files = head_files
         self._follower = follower
         self._verifier = verifier_of(difference, followed)
         self._finders = [ClaimFinder(claim, value, base, self._verifier) for claim in claims_of(value, base.data)]
 
-    def edits(self, home: CitedHome | None, by_text: TextEdits, references: References) -> Sequence[Touched]:
+    def edits(self, cited: CitedDefinition | None, by_text: TextEdits, references: References) -> Sequence[Touched]:
         """Return what the change does to the value. `by_text` is only used where the readers leave a doubt."""
         # All citations share the parsed files of the change, so the first one doesn't pay for them.
         self._verifier.difference.parse()
         try:
             with self._base.timeline.budget.for_one_citation():
-                return self._verified_edits(home, by_text, references)
+                return self._verified_edits(cited, by_text, references)
         except UNVERIFIABLE as error:
             why = why_unverifiable(error, self._base.file_of(self._value).path)
         edits = self._without_guesses(by_text()) or self._doubts(when_edited=True) or references.doubts()
         return [replace(edit, why_watched=why) if isinstance(edit, EditedCitation) else edit for edit in edits]
 
-    def _verified_edits(self, home: CitedHome | None, by_text: TextEdits, references: References) -> Sequence[Touched]:
+    def _verified_edits(
+        self, cited: CitedDefinition | None, by_text: TextEdits, references: References
+    ) -> Sequence[Touched]:
         paths = self._verifier.difference.paths
         is_wide = len(paths) > _FEW_FILES
         if is_wide and (edits := self._edits_near_own_file(by_text, references)):
             return edits
         try:
-            return self._traced_edits(home, by_text, references)
+            return self._traced_edits(cited, by_text, references)
         except UNVERIFIABLE:  # other changed files can make a trace too long
             has_others = bool(paths - {self._base.file_of(self._value).path})
             if has_others and not is_wide and (edits := self._edits_near_own_file(by_text, references)):
@@ -86,7 +88,7 @@ class CitationChange:
         followed = frozenset({self._base.file_of(self._value).path})
         result: Sequence[Touched] = []
         for _ in range(_FEW_FILES):
-            narrow = CitationChange(self._value, self._base, self._after, difference, self._follower, followed)
+            narrow = CitationChange(self._value, self._base, self._head_files, difference, self._follower, followed)
             try:
                 edits = narrow._with_references(narrow._edits_of_value(by_text), references)
             except UNVERIFIABLE:  # the last doubt stands, or else the caller follows all files
@@ -103,8 +105,10 @@ class CitationChange:
             followed |= paths
         return result
 
-    def _traced_edits(self, home: CitedHome | None, by_text: TextEdits, references: References) -> Sequence[Touched]:
-        intact = self._intact(home) if home else []
+    def _traced_edits(
+        self, cited: CitedDefinition | None, by_text: TextEdits, references: References
+    ) -> Sequence[Touched]:
+        intact = self._intact(cited) if cited else []
         if intact and not references.doubts(is_read=True):
             return intact
         return self._with_references(self._edits_of_value(by_text), references)
@@ -148,18 +152,18 @@ class CitationChange:
             for edit in by_text
         ]
 
-    def _intact(self, home: CitedHome) -> list[EditedCitation]:
+    def _intact(self, cited: CitedDefinition) -> list[EditedCitation]:
         claim = self._finders[0].claim
-        query = CodeQuery(readers_for(claim, self._value), home.definition.module.path, home.lines)
-        span = self._span_of(replace(query, lines=home.lines or home.definition.lines))
+        query = CodeQuery(readers_for(claim, self._value), cited.definition.module.path, cited.lines)
+        span = self._span_of(replace(query, lines=cited.lines or cited.definition.lines))
         if shows_other_values(span, self._value, self._base.data, [claim]):
             return []
-        outcomes = intact_uses(self._verifier, query, home.definition, needs_self_test=not claim.number) or ()
-        verdicts = (verdict_of(outcome, claim, self._after) for outcome in outcomes)
+        outcomes = intact_uses(self._verifier, query, cited.definition, needs_self_test=not claim.number) or ()
+        verdicts = (verdict_of(outcome, claim, self._head_files) for outcome in outcomes)
         return [edit_with(verdict, self._value, span, self._follower) for verdict in verdicts]
 
     def _span_of(self, query: CodeQuery) -> CodeSpan:
-        file = self._before(query.path)
+        file = self._base_files(query.path)
         return extent_of(file, query.lines) or span_of(file, query.lines)
 
     def _edits_of(self, finder: ClaimFinder) -> Iterator[EditedCitation]:
@@ -174,7 +178,7 @@ class CitationChange:
                 outcome = replace(outcome, standing=Standing.UNKNOWN, happening=Happening.AMBIGUOUS)
             elif found.is_guess and outcome.standing is Standing.BROKEN:
                 outcome = replace(outcome, standing=Standing.UNKNOWN)
-            verdict = verdict_of(outcome, finder.claim, self._after, self._before)
+            verdict = verdict_of(outcome, finder.claim, self._head_files, self._base_files)
             yield edit_with(verdict, self._value, self._span_of(query), self._follower)
 
     def _edits_of_unread_uses(self, query: CodeQuery, by_text: TextEdits) -> Iterator[EditedCitation]:
@@ -193,10 +197,10 @@ class CitationChange:
         span = located.new if isinstance(located, FollowedSpan) else None
         verifier = self._verifier
         paths = verifier.difference.paths
-        if span is None or all(_code_in(self._before(path)) == _code_in(self._after(path)) for path in paths):
+        if span is None or all(_code_in(self._base_files(path)) == _code_in(self._head_files(path)) for path in paths):
             return []
         query = self._finders[0].query_for(span)
-        names = set(span.tokens) - {home.name for home in verifier.homes(query)}
+        names = set(span.tokens) - {definition.name for definition in verifier.homes(query)}
         if not (verifier.is_edited(query) if when_edited else verifier.edits_any(names)):
             return []
         verdict = CodeVerdict(

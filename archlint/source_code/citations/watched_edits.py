@@ -10,7 +10,7 @@ from archlint.manifest.citations import CitedValue
 from archlint.manifest.text.tree import value_at
 from archlint.source_code.citations.claims import SAFEGUARDS, declared_key
 from archlint.source_code.citations.following import FollowedSpan
-from archlint.source_code.citations.signs import has_sign, signs_of
+from archlint.source_code.citations.name_hints import has_hint, name_hints_of
 from archlint.source_code.citations.source_files import CodeFile
 from archlint.source_code.citations.spans import CodeSpan, extent_of
 lazy from archlint.source_code.call_outlines import outline_at
@@ -31,12 +31,12 @@ def is_harmless(followed: FollowedSpan, value: CitedValue, data: dict[str, objec
     after = parsed_module(new_file.path, new_file.text, grammar)
     if keeps_statements(before, old.code_lines, after):
         return True
-    signs = _signs_of_absent_fields(value, data)
-    if not signs or followed.new is None:
+    hints = _hints_of_absent_fields(value, data)
+    if not hints or followed.new is None:
         return False
 
     def may_be_safeguard(name: str) -> bool:
-        return has_sign(name, signs) or (_cites_key_or_check(value) and _may_be_a_key(name))
+        return has_hint(name, hints) or (_cites_key_or_check(value) and _may_be_a_key(name))
 
     try:
         outline = outline_at(before, old.lines, may_be_safeguard)
@@ -53,16 +53,16 @@ def _is_only_rewrapped(span: CodeSpan, file: CodeFile) -> bool:
     return len(list(file.find(whole.signature))) >= len(list(span.file.find(whole.signature)))
 
 
-def _signs_of_absent_fields(value: CitedValue, data: dict[str, object]) -> list[str]:
+def _hints_of_absent_fields(value: CitedValue, data: dict[str, object]) -> list[str]:
     """Return the names that would add the cited fields, if all are `none` and such names are known for each."""
-    signs: list[str] = []
+    hints: list[str] = []
     for path in value.paths:
-        own = signs_of(("idempotency",) if path[-1] in SAFEGUARDS else path)
-        own = signs_of(("attempts",)) if path[-1] == "retries" else own
+        own = name_hints_of(("idempotency",) if path[-1] in SAFEGUARDS else path)
+        own = name_hints_of(("attempts",)) if path[-1] == "retries" else own
         if not own or value_at(data, path) != "none":
             return []
-        signs += own
-    return signs
+        hints += own
+    return hints
 
 
 def _cites_key_or_check(value: CitedValue) -> bool:
@@ -86,10 +86,10 @@ def drops_key(followed: FollowedSpan, value: CitedValue, data: dict[str, object]
     if not key or new is None or not _has_words(followed.old.tokens, key) or _has_words(new.tokens, key):
         return False
     has_new_name = any(token.isidentifier() for token in set(new.tokens) - set(followed.old.tokens))
-    signs = signs_of(("idempotency",))
-    if has_new_name or has_sign(new.signature, signs):
+    hints = name_hints_of(("idempotency",))
+    if has_new_name or has_hint(new.signature, hints):
         return False
-    return not any(_has_words([line], key) or has_sign(line, signs) for line in added)
+    return not any(_has_words([line], key) or has_hint(line, hints) for line in added)
 
 
 def _has_words(tokens: Sequence[str], words: Sequence[str]) -> bool:

@@ -2,10 +2,10 @@
 
 import pytest
 
-from tests.support.gate import spread as cases
+from tests.support.gate import blast_radius as cases
+from tests.support.gate.blast_radius import manifest
 from tests.support.gate.repository import commit, edit, write
 from tests.support.gate.running import codes
-from tests.support.gate.spread import manifest
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 

@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.gate.blast_radius import WORKLOAD
 from tests.support.gate.repository import commit, edit, write
 from tests.support.gate.running import FILES, codes
-from tests.support.gate.spread import WORKLOAD
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 

@@ -2,8 +2,8 @@
 
 import pytest
 
+from tests.support.gate.blast_radius import REDELIVERY, STRIPE, UNSAFE, WRITE, Case, apply, call, parts, service
 from tests.support.gate.running import codes
-from tests.support.gate.spread import REDELIVERY, STRIPE, UNSAFE, WRITE, Case, apply, call, parts, service
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 

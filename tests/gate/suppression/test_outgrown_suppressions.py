@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 import pytest
 
-from tests.support.gate import spread
+from tests.support.gate import blast_radius
 from tests.support.gate.one_service import gate_report, manifest, objects
 from tests.support.gate.repository import commit, edit, git, write
 from tests.support.gate.running import blocking_findings, codes
@@ -29,7 +29,7 @@ class Case(NamedTuple):
 
 
 def plain(*layers: dict) -> dict[str, str]:
-    return {MANIFEST: spread.manifest(*layers)}
+    return {MANIFEST: blast_radius.manifest(*layers)}
 
 
 def consumer(timeout: int) -> dict[str, str]:
@@ -41,18 +41,18 @@ def consumer(timeout: int) -> dict[str, str]:
 
 
 OVERLOAD = Case(
-    plain(spread.OVERLOAD),
+    plain(blast_radius.OVERLOAD),
     "LAW130",
     "services.rota",
     (MANIFEST, "rota: {"),
     (MANIFEST, "per_replica: 10/s", "per_replica: 5/s"),
 )
 SPREAD = Case(
-    plain(spread.ONE_REPLICA),
+    plain(blast_radius.ONE_REPLICA),
     "LAW120",
     "services.rota",
     (MANIFEST, "rota: {"),
-    (MANIFEST, "web: {replicas: 3", f"web: {{replicas: 3, calls: [{spread.call('rota')}]"),
+    (MANIFEST, "web: {replicas: 3", f"web: {{replicas: 3, calls: [{blast_radius.call('rota')}]"),
 )
 IN_CHART = Case(
     replicas(3) | {MANIFEST: LIVE},
@@ -65,7 +65,7 @@ CASES = {
     "more exposure": OVERLOAD,
     "another flow": SPREAD,
     "higher severity": Case(
-        plain(spread.ONE_REPLICA, {"flows.plan": "entry: rota, peak: 50/s, slo: 95%"}),
+        plain(blast_radius.ONE_REPLICA, {"flows.plan": "entry: rota, peak: 50/s, slo: 95%"}),
         "LAW120",
         "services.rota",
         (MANIFEST, "rota: {"),

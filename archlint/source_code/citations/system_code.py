@@ -12,7 +12,7 @@ from archlint.source_code.citations.locating import Locator
 from archlint.source_code.citations.source_files import Unreadable
 
 
-class DescribedCode:
+class SystemCode:
     """The code around the citations of `locator`. All paths start at the repository's `root`."""
 
     def __init__(
@@ -22,16 +22,16 @@ class DescribedCode:
         cited = [file.path for file in files]
         # Only the cited languages count, which leaves out a browser's retries beside a Ruby server.
         self.languages = sorted({language_of(path) for path in cited if is_source_code(path)})
-        self.served = locator.served
+        self.production_code = locator.production_code
         self._root = root
         self._exclusion = TrackedExclusion(exclude) if exclude else None
         own_files = (locator.path, *cited)
-        self.home = posixpath.commonpath([posixpath.dirname(file) for file in own_files])
-        inner_folders = (folder for folder in manifest_folders if folder != self.home and _is_in(folder, self.home))
+        self.folder = posixpath.commonpath([posixpath.dirname(file) for file in own_files])
+        inner_folders = (folder for folder in manifest_folders if folder != self.folder and _is_in(folder, self.folder))
         self._foreign = [folder for folder in inner_folders if not any(_is_in(file, folder) for file in own_files)]
 
-    def is_served(self, path: str) -> bool:
-        if path not in self.served or self.served.is_front_end(path):
+    def is_production_code(self, path: str) -> bool:
+        if path not in self.production_code or self.production_code.is_front_end(path):
             return False
         return not (self._exclusion and self._exclusion.leaves_out_path_or_parent(os.path.join(self._root, path)))
 
@@ -40,7 +40,7 @@ class DescribedCode:
 
         Subfolders that belong to other manifests don't count.
         """
-        return _is_in(path, self.home) and not any(_is_in(path, folder) for folder in self._foreign)
+        return _is_in(path, self.folder) and not any(_is_in(path, folder) for folder in self._foreign)
 
 
 def _is_in(path: str, folder: str) -> bool:

@@ -32,7 +32,7 @@ def name_in(element: Component | Flow, pair: SystemPair) -> str:
     return element.name if element.system.name == pair.name else f"{element.system.name}/{element.name}"
 
 
-def component_now(base: Component, pair: SystemPair, systems: Mapping[str, System]) -> Component | None:
+def head_counterpart(base: Component, pair: SystemPair, systems: Mapping[str, System]) -> Component | None:
     """Return what a base component or topic is among the head systems, or None if it is removed."""
     element = pair.pairing.head_element(ElementId(base.system.name, COMPONENT, base.name))
     system = systems.get(element.system)
@@ -40,11 +40,11 @@ def component_now(base: Component, pair: SystemPair, systems: Mapping[str, Syste
 
 
 def run_at_link(
-    change: RevisionPair, pair: SystemPair, link: Publish | Consume, effect: str, topic: str, other_ends: str
+    change: RevisionPair, pair: SystemPair, link: Publish | Consume, effect: str, topic: str, remaining_users: str
 ) -> ChangeCheckRun:
     """Run the checks on a lost publisher or consumer, and place the findings at the edit that removes or stops `link`.
 
-    `effect` says which end the topic lost, and `other_ends` names the components that still use the topic.
+    `effect` says which end the topic lost, and `remaining_users` names the components that still use the topic.
     """
     manifest = (pair.head or link.system).document.name
     component_name = str(link.path[1])
@@ -57,7 +57,7 @@ def run_at_link(
         owner=component_name,
         text="",
         before="",
-        shown=other_ends,
+        shown=remaining_users,
     )
     route = route_of(link)
     head_route = pair.moved(route_steps(route))

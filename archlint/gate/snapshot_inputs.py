@@ -1,4 +1,4 @@
-"""The engine's input for each side of a comparison: the base and the head."""
+"""The engine's input for each snapshot of a comparison: the base and the head."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ def input_for_base(revision: Revision, sources: Sequence[Source], request: Reque
         sources = [*base_manifests, *request.others.copies]
     # An additional environment, such as another region, is only checked for the manifests that have it.
     additional_manifests: set[str] = set()
-    for pair in request.side.productions:
-        if not pair.is_first:
+    for pair in request.side.environments:
+        if not pair.is_primary:
             additional_manifests.update(pair.manifests)
     if additional_manifests:
         sources = [source for source in sources if source.name in additional_manifests]
@@ -41,7 +41,7 @@ def input_for_base(revision: Revision, sources: Sequence[Source], request: Reque
     return replace(plain_request, tree=revision.tree, allow_empty=True), sources
 
 
-def both_sides(request: Request) -> tuple[SnapshotInput, SnapshotInput]:
+def base_and_head_inputs(request: Request) -> tuple[SnapshotInput, SnapshotInput]:
     """Return the input for the base, and that for the head."""
     request, sources = read_with_others(request_for_head(request))
     assert request.revision is not None

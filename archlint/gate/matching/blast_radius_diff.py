@@ -9,9 +9,9 @@ from functools import cache, cached_property
 from archlint.analysis.memo import remembering
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.engine.findings.priority import can_spread, is_single_point
+from archlint.gate.blast_radius.flow_impact import BlastRadius
+from archlint.gate.blast_radius.newly_affected import Affected, FlowName, NewlyAffected
 from archlint.gate.matching.elements import ElementId
-from archlint.gate.spread.blast_radius import BlastRadius
-from archlint.gate.spread.newly_affected import Affected, FlowName, NewlyAffected
 lazy from archlint.analysis.analyses import Analyses
 lazy from archlint.engine.findings.results import ReportedFinding
 lazy from archlint.gate.matching.pairing import ElementPairing
@@ -20,7 +20,7 @@ lazy from archlint.system.elements import Flow
 _Findings = Sequence["ReportedFinding"]
 
 
-class Spreads:
+class BlastRadiusDiff:
     """The flows and writes that existing findings newly affect.
 
     `matches_of` returns the base findings that match a head finding, and `unmatched_base` are those without a match.
@@ -42,12 +42,12 @@ class Spreads:
         """Return what each finding newly affects. That includes the findings it subsumes."""
         with remembering():
             findings = self._pairing.head.report.with_subsumed
-            return {finding.fingerprint: self._spread_of(finding, self._head) for finding in findings}
+            return {finding.fingerprint: self._newly_affected_by(finding, self._head) for finding in findings}
 
     def in_trial(self, trial: Analyses, finding: ReportedFinding) -> tuple[Affected, ...]:
         """Return what the finding would newly affect if the head revision were this trial."""
         with remembering():
-            return self._spread_of(finding, self._radius_in(trial))
+            return self._newly_affected_by(finding, self._radius_in(trial))
 
     @cached_property
     def merged_outages(self) -> set[str]:
@@ -65,7 +65,7 @@ class Spreads:
         base_outage = self._base.outage_of(base_finding)
         return bool(outage and base_outage and outage.domain_kinds & base_outage.domain_kinds)
 
-    def _spread_of(self, finding: ReportedFinding, head: BlastRadius) -> tuple[Affected, ...]:
+    def _newly_affected_by(self, finding: ReportedFinding, head: BlastRadius) -> tuple[Affected, ...]:
         """Return the flows and writes that an existing finding, or one that it subsumes, newly affects."""
         affected: list[Affected] = []
         subsumed = self._subsumed_by.get((finding.code, finding.system, finding.path), ())

@@ -11,7 +11,7 @@ from functools import cached_property
 
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.priority import is_single_point
-from archlint.gate.diff.effects import strain_of
+from archlint.gate.diff.effects import pressure_of
 from archlint.gate.matching.finding_keys import key_of
 from archlint.plugin import WARNING, Trait
 lazy from archlint.engine.findings.results import ReportedFinding
@@ -24,13 +24,13 @@ _CAPACITY_TRAITS = frozenset(
 )
 
 
-class Strain:
+class CapacityPressure:
     """The edits that remove capacity from one system or add load. `added` are its new findings, suppressed or not."""
 
     def __init__(self, edits: CauseFinder, added: Sequence[ReportedFinding]) -> None:
         self._edits = edits
         self._new_findings = added
-        self._cuts_and_added_loads = [field for field in edits.fields.values() if strain_of(field)]
+        self._cuts_and_added_loads = [field for field in edits.fields.values() if pressure_of(field)]
 
     def hides(self, base_finding: ReportedFinding, pair: SystemPair) -> bool:
         """Return whether a base finding is only gone because the change removes capacity or adds load.
@@ -73,7 +73,7 @@ class Strain:
         harmful = []
         cuts_by_component: dict[Route, list[ChangedField]] = defaultdict(list)
         for field in self._cuts_and_added_loads:
-            if strain_of(field) == "load":
+            if pressure_of(field) == "load":
                 harmful.append(field)
             else:
                 cuts_by_component[field.route[:2]].append(field)

@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.support.gate import spread as cases
+from tests.support.gate import blast_radius as cases
+from tests.support.gate.blast_radius import manifest
 from tests.support.gate.repository import commit, write
-from tests.support.gate.spread import manifest
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 

@@ -27,19 +27,19 @@ _FRONT_END_SUFFIXES = (".jsx", ".tsx")
 
 
 @dataclass(frozen=True, slots=True)
-class ServedCode:
+class ProductionCode:
     """The paths of code that runs in production. The `cited_folders` count, although their names suggest otherwise."""
 
     cited_folders: frozenset[str] = frozenset()
 
     @classmethod
-    def around(cls, cited_paths: Iterable[str]) -> ServedCode:
+    def around(cls, cited_paths: Iterable[str]) -> ProductionCode:
         folders = frozenset(folder for path in cited_paths for folder in _folders(path))
-        return cls(folders & (_unserved_folders() | word_set("folder of a front end")))
+        return cls(folders & (_non_production_folders() | word_set("folder of a front end")))
 
     def __contains__(self, path: str) -> bool:
         folders = _folders(_above_java_packages(path)) - self.cited_folders
-        return folders.isdisjoint(_unserved_folders()) and not _TEST_OR_GENERATED.search(path.rpartition("/")[2])
+        return folders.isdisjoint(_non_production_folders()) and not _TEST_OR_GENERATED.search(path.rpartition("/")[2])
 
     def is_front_end(self, path: str) -> bool:
         """Return whether a JavaScript file is browser code, by its suffix or by a folder without cited code."""
@@ -65,5 +65,5 @@ def _folders(path: str) -> set[str]:
 
 
 @cache
-def _unserved_folders() -> frozenset[str]:
+def _non_production_folders() -> frozenset[str]:
     return frozenset(word.lower() for name in _FOLDER_LISTS for word in word_set(name))

@@ -11,7 +11,7 @@ from archlint.knowledge.languages import language_of
 from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.following import FollowedSpan
 from archlint.source_code.citations.locating import Locator
-from archlint.source_code.citations.signs import has_sign, signs_of
+from archlint.source_code.citations.name_hints import has_hint, name_hints_of
 from archlint.source_code.citations.snapshots import FolderLister, Snapshot
 from archlint.source_code.citations.source_files import Unreadable
 from archlint.source_code.syntax.codebase import Codebase, folders_above
@@ -22,7 +22,7 @@ _MAX_LISTED_PATHS = 5000
 _MAX_PARSED_FILES = 30
 
 
-class CitedHome(NamedTuple):
+class CitedDefinition(NamedTuple):
     """The `definition` with a value. `lines` are empty if only the definition's name finds it."""
 
     definition: CodeDefinition
@@ -56,7 +56,7 @@ def named_elsewhere(name: str, old_path: str, code: Codebase, locator: Locator) 
     if not name or locator.timeline.files(old_path).problem is Unreadable.OUTSIDE:
         return []
     paths = dict.fromkeys((*locator.timeline.changed_since(""), *_nearest_paths(old_path, code, locator)))
-    sources = (path for path in paths if language_of(path) == language_of(old_path) and path in locator.served)
+    sources = (path for path in paths if language_of(path) == language_of(old_path) and path in locator.production_code)
     mentioning = (path for path in sources if all(word in code.read(path) for word in name.split(".")))
     named = (found for path in islice(mentioning, _MAX_PARSED_FILES) for found in definitions_named(name, path, code))
     return [found for found in named if cited_name(found) == name]
@@ -70,11 +70,11 @@ def _nearest_paths(file: str, code: Codebase, locator: Locator) -> list[str]:
         new = [path for path in code.list_folder(folders.popleft()) if path not in paths]
         paths |= dict.fromkeys(new)
         visible = (path for path in new if "/." not in f"/{path}" and not language_of(path).suffixes)
-        folders.extendleft(path for path in visible if f"{path}/" in locator.served)
+        folders.extendleft(path for path in visible if f"{path}/" in locator.production_code)
     return list(paths)
 
 
-def plain_home(value: CitedValue, locator: Locator, code: Codebase) -> CitedHome | None:
+def cited_definition(value: CitedValue, locator: Locator, code: Codebase) -> CitedDefinition | None:
     """Return where the value is if the citation's name, fingerprint or text agrees with its line, or else None."""
     citation = value.citation
     located = locator.locate(value)
@@ -82,14 +82,14 @@ def plain_home(value: CitedValue, locator: Locator, code: Codebase) -> CitedHome
     if module is None:
         return None
     span = located.new if isinstance(located, FollowedSpan) and located.file.path == module.path else None
-    homes = list(module.definitions_at(span.lines if span else range(citation.first - 1, citation.last)))
-    if len(homes) != 1 or (span is None and isinstance(located, FollowedSpan)):
+    definitions = list(module.definitions_at(span.lines if span else range(citation.first - 1, citation.last)))
+    if len(definitions) != 1 or (span is None and isinstance(located, FollowedSpan)):
         return None
-    is_named = bool(citation.definition) and cited_name(homes[0]) == citation.definition
+    is_named = bool(citation.definition) and cited_name(definitions[0]) == citation.definition
     if span and isinstance(located, FollowedSpan) and located.is_same:
-        is_typical = not citation.definition and has_sign(span.signature, signs_of(value.paths[0]))
+        is_typical = not citation.definition and has_hint(span.signature, name_hints_of(value.paths[0]))
         if span.has_fingerprint(citation.fingerprint) or (is_typical and not citation.fingerprint):
-            return CitedHome(homes[0], span.lines)
+            return CitedDefinition(definitions[0], span.lines)
     if not is_named or citation.fingerprint:
         return None
-    return CitedHome(homes[0], span.lines if span else range(0))
+    return CitedDefinition(definitions[0], span.lines if span else range(0))

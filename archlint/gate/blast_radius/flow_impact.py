@@ -18,7 +18,7 @@ lazy from archlint.analysis.analyses import Analyses
 lazy from archlint.analysis.duplicates.repeated_writes import RepeatedWrites
 lazy from archlint.engine.findings.results import ReportedFinding
 lazy from archlint.engine.running.origins import Origins
-lazy from archlint.gate.spread.outages import ReportedOutage, flows_with_own_hits
+lazy from archlint.gate.blast_radius.outages import ReportedOutage, flows_with_own_hits
 
 
 @dataclass(frozen=True, slots=True)

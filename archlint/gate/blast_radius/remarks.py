@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.common.phrases import listed_names
 from archlint.system.naming import name_flows
-lazy from archlint.gate.spread.newly_affected import Affected
+lazy from archlint.gate.blast_radius.newly_affected import Affected
 
 _MAX_NAMES = 5
 

@@ -7,10 +7,10 @@ import pytest
 
 from archlint.gate.attribution import reverting
 from tests.support.counting import counted_calls
-from tests.support.gate import spread as cases
+from tests.support.gate import blast_radius as cases
+from tests.support.gate.blast_radius import BLOCKED, FILE, HARMLESS, LISTED, WORKLOAD, apply, manifest
 from tests.support.gate.repository import commit, edit, write
 from tests.support.gate.running import codes
-from tests.support.gate.spread import BLOCKED, FILE, HARMLESS, LISTED, WORKLOAD, apply, manifest
 
 pytestmark = pytest.mark.usefixtures("repository")
 

@@ -10,8 +10,8 @@ from archlint.analysis.requests.slo_scope import is_best_effort
 from archlint.common.records import dataclass
 from archlint.plugin import Trait
 lazy from archlint.engine.findings.results import ReportedFinding
-lazy from archlint.gate.spread.added_writes import added_writes
-lazy from archlint.gate.spread.blast_radius import BlastRadius, FlowImpact
+lazy from archlint.gate.blast_radius.added_writes import added_writes
+lazy from archlint.gate.blast_radius.flow_impact import BlastRadius, FlowImpact
 lazy from archlint.system.elements import Flow
 
 FlowName = tuple[str, str]

@@ -11,17 +11,17 @@ from archlint.manifest.citations import CitedValue
 from archlint.manifest.grammar import DURATIONS
 from archlint.source_code.budget import trace_cache
 from archlint.source_code.citations.claims import CodeClaim
-from archlint.source_code.citations.following import FollowedSpan
-from archlint.source_code.citations.homes import (
+from archlint.source_code.citations.definitions import (
     cited_name,
     codebase_of,
     definitions_named,
     difference_of,
     named_elsewhere,
 )
+from archlint.source_code.citations.following import FollowedSpan
 from archlint.source_code.citations.locating import Locator, LostReason, OriginalCode
+from archlint.source_code.citations.name_hints import has_hint, name_hints_of
 from archlint.source_code.citations.numbers import COUNTS_FIRST_ATTEMPT
-from archlint.source_code.citations.signs import has_sign, signs_of
 from archlint.source_code.citations.spans import CodeSpan
 from archlint.source_code.readers.outcomes import EditOutcome, Happening, Reader, Standing
 from archlint.source_code.self_test import tested
@@ -62,7 +62,7 @@ def readers_for(claim: CodeClaim, value: CitedValue) -> tuple[Reader, ...]:
     reader = NumberReader(
         declared=claim.number.number * DURATIONS.get(claim.number.unit, 1),
         is_duration=bool(claim.number.unit),
-        signs=signs_of(("attempts",) if field == "retries" else claim.path) or (field,),
+        signs=name_hints_of(("attempts",) if field == "retries" else claim.path) or (field,),
         counts_first_attempt=field in COUNTS_FIRST_ATTEMPT,
         may_differ=claim.is_main and not value.has_remark,  # a remark may explain how the value is derived
     )
@@ -126,9 +126,9 @@ class ClaimFinder:
             rivals = [query for query in queries if query not in clearest and self._value.citation.fingerprint]
             return FoundClaim(clearest, rivals=rivals)
         has_name = bool(self._value.citation.definition)
-        signs = signs_of(self.claim.path)
+        hints = name_hints_of(self.claim.path)
         is_line_known = self._located is LostReason.NO_CODE or (span and self._locator.is_exact(self._value))
-        if is_line_known and not has_name and span and has_sign(span.signature, signs):
+        if is_line_known and not has_name and span and has_hint(span.signature, hints):
             return FoundClaim()  # the line is right, but no reader understands it
         module = self.verifier.code.module(self._path)
         fitting = [found for found in (module.definitions if module else ()) if self._may_have_value(found)]
@@ -148,7 +148,7 @@ class ClaimFinder:
 
     def _may_have_value(self, definition: CodeDefinition) -> bool:
         if self.claim.kind == "number":
-            return has_sign(definition.source, (*signs_of(self.claim.path), str(self.claim.path[-1])))
+            return has_hint(definition.source, (*name_hints_of(self.claim.path), str(self.claim.path[-1])))
         if self.claim.kind == "key":
             return has_part("key", definition.source)
         return not definition.words.isdisjoint(("if", "unless", "catch", "except", "rescue"))

@@ -12,27 +12,27 @@ from archlint.source_code.citations.source_files import CLOSING, OPENING
 ASSIGNING = ("=", ":")
 
 
-def signs_of(path: Path) -> tuple[str, ...]:
-    """Return a field's signs: name fragments such as `timeout` that code uses for it. There may be none."""
-    signs = _signs_by_field()
-    return signs.get(".".join(map(str, path[-2:]))) or signs.get(str(path[-1]), ())
+def name_hints_of(path: Path) -> tuple[str, ...]:
+    """Return a field's hints: name fragments such as `timeout` that code uses for it. There may be none."""
+    hints = _hints_by_field()
+    return hints.get(".".join(map(str, path[-2:]))) or hints.get(str(path[-1]), ())
 
 
 @cache
-def _signs_by_field() -> dict[str, tuple[str, ...]]:
+def _hints_by_field() -> dict[str, tuple[str, ...]]:
     return words_by_kind("sign in code")
 
 
-def has_sign(text: str, signs: Sequence[str]) -> bool:
+def has_hint(text: str, hints: Sequence[str]) -> bool:
     """Return whether the text contains one of these lower-case name fragments, such as `timeout`."""
-    return any(sign in text.lower() for sign in signs)
+    return any(hint in text.lower() for hint in hints)
 
 
-def arguments_with(signs: Sequence[str], tokens: Sequence[str]) -> Iterator[range]:
-    """Yield the token range of each argument, with its value, whose name contains one of `signs`."""
+def arguments_with(hints: Sequence[str], tokens: Sequence[str]) -> Iterator[range]:
+    """Yield the token range of each argument, with its value, whose name contains one of `hints`."""
     end = 0
     for start, token in enumerate(tokens):
-        if start >= end and has_sign(token, signs):
+        if start >= end and has_hint(token, hints):
             end = _end_of_argument(tokens, start)
             yield range(start, end)
 
