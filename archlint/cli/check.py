@@ -349,7 +349,7 @@ def _gate_request(
     """Return the request with the options of `--new-since`, and with the technologies of the base."""
     options = GateOptions(
         allow_new_ignores=context.params["allow_new_ignores"],
-        fail_on_not_judged=settings.setting("fail-on-not-judged", "fail_on_not_judged").value,
+        fails_if_unchecked=settings.setting("fail-on-not-judged", "fail_on_not_judged").value,
         shows_only_new=not context.params["show_unknown"] and _WITH_OLD_FINDINGS.isdisjoint(formats),
         may_skip_environments=_WITH_ALL_PRODUCTIONS.isdisjoint(formats),
     )

@@ -17,7 +17,7 @@ class GateOptions:
     """How two revisions are compared. The engine, which checks each of them, never sees these."""
 
     allow_new_ignores: bool = False
-    fail_on_not_judged: bool = False
+    fails_if_unchecked: bool = False
     default_fail_on: str = "error"
     """What the command uses if no configuration sets it. A changed configuration is compared with it."""
     added_technologies: tuple[str, ...] = ()

@@ -121,7 +121,7 @@ def build_report(result: GateResult, revision: Revision, options: GateOptions) -
         switched_off=result.switched_off,
         is_same=is_same,
         is_empty_hook=is_same and revision.head.is_hook and revision.revision == HEAD,
-        fails_if_not_judged=options.fail_on_not_judged,
+        fails_if_not_judged=options.fails_if_unchecked,
     )
     report = replace(result.report, since=since)
     # Without deployment files, the gate still has a verdict on the code.

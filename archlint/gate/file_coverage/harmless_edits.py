@@ -90,7 +90,7 @@ class HarmlessEdits:
     ) -> None:
         self._revision = context.revision
         self._file = context.file
-        self._passes_upgrades = not context.options.fail_on_not_judged
+        self._passes_upgrades = not context.options.fails_if_unchecked
         self._inputs = inputs or EvaluatedInputs(())
         self._kinds = EditKinds(cache(self._is_selected), components)
         self._values = cache(lambda path: values_in(path, self._file(path).head))

@@ -120,7 +120,7 @@ class SourceVerdicts:
         upgrades_by_path: dict[str, list[Upgrade]] = {}
         for change in changes:
             parts = self._parts_to_review(change.head)
-            upgrades = [] if self._context.options.fail_on_not_judged else change.upgrades()
+            upgrades = [] if self._context.options.fails_if_unchecked else change.upgrades()
             for path in self._causes(change, verdicts) if parts else ():
                 if upgrades:
                     upgrades_by_path.setdefault(path, []).extend(upgrades)

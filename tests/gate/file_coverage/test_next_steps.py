@@ -82,9 +82,10 @@ def causes_in(path: Path):
     text = path.read_text(encoding="utf-8")
     for function in ast.walk(ast.parse(text)) if "not-judged" in text else ():
         for call in ast.walk(function) if isinstance(function, ast.FunctionDef) else ():
-            arguments = (
-                (*call.args, *(keyword.value for keyword in call.keywords)) if isinstance(call, ast.Call) else ()
-            )
+            # A report also uses the status as the code in a fingerprint, which creates no verdict.
+            if not isinstance(call, ast.Call) or ast.unparse(call.func) == "fingerprint":
+                continue
+            arguments = (*call.args, *(keyword.value for keyword in call.keywords))
             if any(isinstance(node, ast.Constant) and node.value == "not-judged" for node in arguments):
                 yield f"{path.stem}.{function.name}"
 
