@@ -48,7 +48,7 @@ lazy import argparse
 import yaml
 
 from archlint.common.records import dataclass, field, replace
-from archlint.common.speedups.yaml_import import LOADER
+from archlint.common.yaml_loader import LOADER
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, ManifestError
 from archlint.engine.findings.results import Report, ReportedFinding

@@ -24,7 +24,7 @@ from typing import Any
 import pytest
 
 import archlint
-from archlint.common.speedups.process import without_garbage_collection
+from archlint.common.process import without_garbage_collection
 from archlint.engine.running.time_limit import TimedOut
 from tests.support.time_limits import run_with_time_limit
 from tests.support.trees import children

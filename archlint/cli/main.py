@@ -17,7 +17,7 @@ lazy from click.shell_completion import shell_complete
 
 from archlint.cli.debug_log import debug_log
 from archlint.cli.output import discard, is_closed_pipe, to_stderr
-from archlint.common.speedups.process import exit_at_once, without_garbage_collection
+from archlint.common.process import exit_at_once, without_garbage_collection
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
 from archlint.report.style import visible

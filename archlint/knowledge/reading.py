@@ -9,7 +9,7 @@ from typing import Any, NoReturn
 
 import yaml
 
-from archlint.common.speedups.yaml_import import LOADER
+from archlint.common.yaml_loader import LOADER
 from archlint.knowledge.errors import CatalogueError
 from archlint.knowledge.parsing import parse
 

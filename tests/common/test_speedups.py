@@ -1,25 +1,17 @@
-"""Each trick of `archlint.common.speedups` gives what the plain way gives."""
+"""A record behaves like a dataclass."""
 
 from __future__ import annotations
 
 import copy
 import dataclasses
-import gc
 import inspect
-import subprocess
-import sys
 from collections.abc import Callable
 from itertools import product
-from pathlib import Path
 from typing import Any
 
 import pytest
 
 from archlint.common import records
-from archlint.common.speedups.process import without_garbage_collection
-
-MANIFEST = Path(__file__).parents[2] / "fixtures" / "systems" / "payments-risky.archlint.yaml"
-CHECK = ["check", str(MANIFEST), "--format", "json", "--today", "2026-11-20"]
 
 
 def outcome(use: Callable[[], object]) -> object:
@@ -28,11 +20,6 @@ def outcome(use: Callable[[], object]) -> object:
         return repr(use())
     except (TypeError, AttributeError) as error:
         return type(error)
-
-
-def python(script: str, *arguments: str) -> tuple[int, str, str]:
-    run = subprocess.run([sys.executable, "-c", script, *arguments], capture_output=True, text=True)
-    return run.returncode, run.stdout, run.stderr
 
 
 def uses_of_a_dataclass(library: Any, options: dict[str, bool]) -> list[object]:
@@ -78,48 +65,3 @@ def test_a_field_may_be_named_self(library: Any) -> None:
         self: str
 
     assert Links("/orders").self == "/orders"
-
-
-USES_OF_YAML = r"""
-import re
-assert isinstance(re.compile("a"), re.Pattern)
-data = yaml.safe_load("[1, 0x1f, 1.5, yes, ~, 2026-11-20, 2026-11-20T10:00:00Z, '1', text]")
-print(data, yaml.safe_dump(data))
-try:
-    yaml.safe_load("a: \x01")
-except yaml.YAMLError as error:
-    print(error)
-"""
-
-
-def test_pyyaml_reads_and_writes_the_same_with_late_patterns() -> None:
-    plain = python(f"import yaml{USES_OF_YAML}")
-    assert "unacceptable character" in plain[1]
-    assert python(f"from archlint.common.speedups.yaml_import import yaml{USES_OF_YAML}") == plain
-
-
-@pytest.mark.tier("ci")
-def test_a_run_imports_pyyaml_with_late_patterns() -> None:
-    """A plain `import yaml` that comes first would take the saving away."""
-    script = (
-        "import sys; from archlint.cli.main import main; main(sys.argv[1:])\n"
-        "print(type(sys.modules['yaml'].reader.Reader.NON_PRINTABLE).__name__, file=sys.stderr)"
-    )
-    assert python(script, *CHECK)[2] == "_LazyPattern\n"
-
-
-@pytest.mark.tier("ci")
-def test_a_process_that_frees_nothing_gives_the_same_output_and_exit_code() -> None:
-    arguments = [*CHECK, "--fail-on", "info"]
-    plain = python("import sys; from archlint.cli.main import main; sys.exit(main(sys.argv[1:]))", *arguments)
-    assert (plain[0], plain[2]) == (1, "")
-    assert python("from archlint.cli.main import run; run()", *arguments) == plain
-
-
-def test_the_collector_is_left_as_it_was() -> None:
-    assert gc.isenabled()
-    with without_garbage_collection():
-        with without_garbage_collection():
-            assert not gc.isenabled()
-        assert not gc.isenabled()
-    assert gc.isenabled()

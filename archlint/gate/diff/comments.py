@@ -6,7 +6,7 @@ from pathlib import PurePath
 
 import yaml
 
-from archlint.common.speedups.yaml_import import LOADER
+from archlint.common.yaml_loader import LOADER
 from archlint.files.errors import UsageError
 from archlint.gate.diff.lines import TEMPLATE_CODE, without_comment
 from archlint.manifest.text.comments import may_have_directives

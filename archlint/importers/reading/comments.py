@@ -10,7 +10,7 @@ from typing import Any
 import yaml
 from yaml.events import ScalarEvent, StreamEndEvent
 
-from archlint.common.speedups.yaml_import import LOADER
+from archlint.common.yaml_loader import LOADER
 from archlint.manifest.text.comments import Comment, directives_in, may_have_directives
 from archlint.production.parts import SourceFile
 

@@ -17,7 +17,7 @@ from yaml.events import (
     StreamEndEvent,
 )
 
-from archlint.common.speedups.yaml_import import LOADER
+from archlint.common.yaml_loader import LOADER
 from archlint.common.yaml_scalars import CORE, Memo
 from archlint.importers.reading.tokens import mask_tokens, unmask_tokens
 from archlint.production.parts import Fields, Items, Part, SourceError, SourceFile, Span, SyntaxFault, pointed_at

@@ -18,7 +18,7 @@ from yaml.events import (
     SequenceStartEvent,
 )
 
-from archlint.common.speedups.yaml_import import LOADER
+from archlint.common.yaml_loader import LOADER
 from archlint.common.yaml_scalars import CORE, Memo, tagged
 from archlint.manifest.text.expansion import (
     MAX_DEPTH,

@@ -14,8 +14,10 @@ from itertools import accumulate
 from operator import itemgetter
 from typing import NamedTuple
 
+import yaml
+
 from archlint.common.records import dataclass, field
-from archlint.common.speedups.yaml_import import LOADER, yaml
+from archlint.common.yaml_loader import LOADER
 from archlint.manifest.text.problems import On, Path, Place
 from archlint.manifest.text.tree import NAMING
 

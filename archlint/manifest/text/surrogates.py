@@ -8,7 +8,7 @@ from typing import Any
 
 import yaml
 
-from archlint.common.speedups.yaml_import import LOADER
+from archlint.common.yaml_loader import LOADER
 
 _ESCAPE = re.compile(r"\\\\|\\u[dD][89abAB][0-9a-fA-F]{2}\\u[dD][c-fC-F][0-9a-fA-F]{2}")
 """A pair, or an escaped backslash, after which a `u` is only a letter."""

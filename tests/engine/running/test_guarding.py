@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from archlint.common.speedups.process import without_garbage_collection
+from archlint.common.process import without_garbage_collection
 from archlint.engine import exit_codes
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.results import Report

@@ -1,4 +1,8 @@
-"""Skips the freeing of memory, which a short process does not need."""
+"""Skips the freeing of memory, which a short process does not need.
+
+In `archlint check` on a small manifest, `sys.exit` adds 8% to the CPU instructions and the garbage collector adds 6%
+(Python 3.11, `valgrind --tool=cachegrind --cache-sim=no`). Keep each shortcut only while it saves at least 5%.
+"""
 
 from __future__ import annotations
 
