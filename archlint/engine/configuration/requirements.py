@@ -1,22 +1,16 @@
-"""Checks `required-version` and `require-plugins`. Only release numbers are compared: `1.10` is above `1.9`."""
+"""Checks `required-version` and `require-plugins`."""
 
 from __future__ import annotations
 
-import operator
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+
+lazy from packaging.specifiers import InvalidSpecifier, Specifier
 
 from archlint.common.records import dataclass
 
-_CLAUSE = re.compile(r"\s*(==|!=|>=|<=|~=|>|<)\s*(\d+(?:\.\d+)*)\s*\Z")
 _RELEASE = re.compile(r"\d+(?:\.\d+)*")
 _REQUIREMENT = re.compile(r"\s*(?P<name>[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?)\s*(?P<versions>.*)", re.DOTALL)
-
-Release = tuple[int, ...]
-
-_COMPARISONS: Mapping[str, Callable[[Release, Release], bool]] = {
-    "==": operator.eq, "!=": operator.ne, ">=": operator.ge, "<=": operator.le, ">": operator.gt, "<": operator.lt,
-}  # fmt: skip
 
 
 class RequirementError(ValueError):
@@ -64,34 +58,23 @@ def satisfies(version: str, condition: str) -> bool:
     Raises RequirementError for an invalid clause.
     """
     clauses = [_parse_clause(clause) for clause in condition.split(",")]
-    release = _RELEASE.match(version)
-    actual = _parse_release(release.group()) if release else ()
-    return all(_meets(actual, comparison, required) for comparison, required in clauses)
+    return all(_meets(version, clause) for clause in clauses)
 
 
-def _parse_clause(text: str) -> tuple[str, str]:
-    """Return the operator and the version of a clause such as `>=1.2`. Raises RequirementError if it is invalid."""
-    match = _CLAUSE.match(text)
-    if match is None:
-        raise RequirementError(f"expected a version constraint such as `>=0.1` or `>=0.1, <2`, got `{text.strip()}`")
-    if match[1] == "~=" and "." not in match[2]:
-        raise RequirementError(f"`{text.strip()}` needs a major and minor version, such as `~=1.2`")
-    return match[1], match[2]
+def _parse_clause(text: str) -> Specifier:
+    """Parse a clause such as `>=1.2`. Raises RequirementError if it is invalid."""
+    text = text.strip()
+    try:
+        return Specifier(text)
+    except InvalidSpecifier as error:
+        if re.fullmatch(r"~=\s*\d+", text):
+            raise RequirementError(f"`{text}` needs a major and minor version, such as `~=1.2`") from error
+        raise RequirementError(f"expected a version constraint such as `>=0.1` or `>=0.1, <2`, got `{text}`") from error
 
 
-def _meets(actual: Release, comparison: str, required_text: str) -> bool:
-    """Return whether a release meets one clause, given as its operator and its version."""
-    required = _parse_release(required_text)
-    if comparison == "~=":
-        prefix = tuple(map(int, required_text.split(".")))[:-1]
-        padded = actual + (0,) * len(prefix)
-        return actual >= required and padded[: len(prefix)] == prefix
-    return _COMPARISONS[comparison](actual, required)
-
-
-def _parse_release(text: str) -> Release:
-    """Return the numbers of a version without trailing zeros, so that 1.0 equals 1."""
-    numbers = list(map(int, text.split(".")))
-    while numbers and numbers[-1] == 0:
-        numbers.pop()
-    return tuple(numbers)
+def _meets(version: str, clause: Specifier) -> bool:
+    # Unlike pip, count `1.2rc1` and `1.2.dev3+g1a2b` as `1.2`, because plugins are often installed from git.
+    if _RELEASE.fullmatch(clause.version):
+        release = _RELEASE.match(version)
+        version = release[0] if release else "0"
+    return clause.contains(version, prereleases=True)

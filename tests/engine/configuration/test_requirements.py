@@ -27,7 +27,15 @@ from archlint.engine.configuration.requirements import RequirementError, missing
         ("2", "~=1.2", False),
         ("1", "~=1.0", True),
         ("1.2.3rc1", ">=1.2.3", True),
+        ("1.2.3.dev4+g1a2b", "==1.2.3", True),
+        ("1.2.3.post1", "<=1.2.3", True),
         ("unknown", ">=0.1", False),
+        ("", "<2", True),
+        ("1.9", "==1.*", True),
+        ("2.0", "==1.*", False),
+        ("1.2rc1", "==1.2rc1", True),
+        ("1.2rc1", ">=1.2rc2", False),
+        ("unknown", ">=1.2rc2", False),
     ],
 )
 def test_versions(version: str, wanted: str, expected: bool) -> None:
@@ -38,6 +46,11 @@ def test_versions(version: str, wanted: str, expected: bool) -> None:
 def test_no_condition(wanted: str) -> None:
     with pytest.raises(RequirementError):
         satisfies("1", wanted)
+
+
+def test_a_compatible_release_needs_two_numbers() -> None:
+    with pytest.raises(RequirementError, match="`~=1` needs a major and minor version"):
+        satisfies("1", ">=1, ~=1")
 
 
 def test_names_are_those_of_indexes() -> None:
