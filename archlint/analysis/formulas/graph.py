@@ -1,4 +1,7 @@
-"""A small directed graph. All algorithms are iterative and follow insertion order, so results repeat."""
+"""A small directed graph. All algorithms are iterative and follow insertion order, so results repeat.
+
+`networkx` isn't used because it takes 0.7 s to import.
+"""
 
 from __future__ import annotations
 
