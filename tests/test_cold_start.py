@@ -31,7 +31,7 @@ flows:
 """
 NEEDLESS = (
     "_strptime", "concurrent.futures", "dataclasses", "difflib", "importlib.metadata", "importlib.resources",
-    "jsonschema", "networkx", "pydantic", "pydantic_core", "rich", "subprocess", "tempfile", "tomllib",
+    "jsonschema", "networkx", "packaging", "pydantic", "pydantic_core", "rich", "subprocess", "tempfile", "tomllib",
     "archlint.analysis.costs.flows", "archlint.knowledge.planning.building", "archlint.knowledge.planning.sizes",
     "logging", "archlint.engine.live.drafting", "archlint.importers.importing", "archlint.production.model",
     "archlint.engine.teams.reading", "archlint.engine.teams.coverage", "archlint.manifest.layers",

@@ -287,17 +287,13 @@ def _item_text(index: int, items: Any, ordinals: Ordinals) -> str:
     """Return how a route names an item of a list: by its name if it has one, else by its index."""
     name = item_name(_child(items, index))
     # A name with a credential, such as a URL with a password, must not be printed.
-    if name is None or (not _NAME.fullmatch(name) and _holds_credentials(name)):
+    if name is None or (not _NAME.fullmatch(name) and holds_credentials(name)):
         return f"[{index}]"
     # Items of the same name are numbered, as in `[db#2]`. The numbers are cached for each list.
     twin_numbers = ordinals.get(id(items))
     if twin_numbers is None:
         twin_numbers = ordinals[id(items)] = _twin_numbers(items)
     return str(FieldPathStep(name, bracketed=True, twin=twin_numbers[index]))
-
-
-def _holds_credentials(name: str) -> bool:
-    return holds_credentials(name)
 
 
 def _twin_numbers(items: list[Any]) -> list[int]:

@@ -17,7 +17,7 @@ def cores() -> int:
     """Return how many cores this process can use, at most MAX_WORKERS. Return 1 if the platform cannot fork."""
     if not hasattr(os, "fork"):
         return 1
-    return min(MAX_WORKERS, len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1)
+    return min(MAX_WORKERS, os.process_cpu_count() or 1)
 
 
 def spread[T](work: Callable[[T], Any], shares: Sequence[T]) -> list[Any]:

@@ -12,10 +12,7 @@ from archlint.system.build import COMPONENT_SECTIONS
 try:  # as `random` does: `hashlib` loads OpenSSL for one small digest
     from _sha2 import sha256  # type: ignore[import-not-found, unused-ignore]
 except ImportError:
-    try:
-        from _sha256 import sha256  # type: ignore[import-not-found, unused-ignore]
-    except ImportError:
-        from hashlib import sha256
+    from hashlib import sha256
 
 VERSION, ADDRESS_VERSION = "v1", "v2"
 
