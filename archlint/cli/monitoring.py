@@ -12,6 +12,7 @@ import click
 
 from archlint.files.errors import UsageError
 from archlint.importers import PROMETHEUS
+from archlint.manifest.text.decoding import encoding_of
 lazy from archlint.cli.settings import technologies_of
 lazy from archlint.engine.configuration.metrics import metrics_of
 lazy from archlint.engine.configuration.search import Configurations
@@ -89,7 +90,7 @@ def _read_secret(file: str | None, variable: str) -> str | None:
     try:
         with open(file, "rb") as stream:
             content = stream.read(2**16)
-        secret = content.decode("utf-16" if content[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig").strip()
+        secret = content.decode(encoding_of(content)).strip()
     except (OSError, UnicodeError) as error:
         raise UsageError(f"{file} cannot be read as text") from error
     if not secret:

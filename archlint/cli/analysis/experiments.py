@@ -23,7 +23,7 @@ lazy from archlint.engine.loading import LoadedWorkspace, load_workspace
 lazy from archlint.engine.request import Request
 lazy from archlint.files.discovery import read_source
 lazy from archlint.manifest.loading import load
-lazy from archlint.manifest.text.decoding import encoding_of
+lazy from archlint.manifest.text.decoding import decode_lossy
 lazy from archlint.queries.experiments.folder import files
 lazy from archlint.queries.experiments.load_results import results_of_summary
 lazy from archlint.queries.experiments.results import ExperimentResult, ExperimentRun, results_of_journal
@@ -53,7 +53,7 @@ def record(files: tuple[str, ...], is_applied: bool, context: click.Context, say
     for name in files:
         reject_link_out(name)
         content = read_source(Path(name)).content
-        run = ExperimentRun(content.decode(encoding_of(content), "replace"), name)
+        run = ExperimentRun(decode_lossy(content), name)
         manifest = _manifest_of(run, request, context)
         claims = _claims_of(manifest, request, context)
         read_results = results_of_journal if run.is_journal else results_of_summary

@@ -17,7 +17,7 @@ from archlint.files.discovery import READ_AT_MOST, is_manifest
 from archlint.files.errors import UsageError
 lazy from archlint.cli.hints import source_of
 lazy from archlint.engine.suppression.baseline import DEFAULT_FILE
-lazy from archlint.manifest.text.decoding import encoding_of
+lazy from archlint.manifest.text.decoding import decode_lossy
 
 _INPUT_PARAMETERS = ("paths", "manifest", "rules", "prices", "config", "baseline", "results")
 """Parameters of the commands that name files to be read."""
@@ -79,7 +79,7 @@ def _holds_a_manifest(file: str) -> bool:
         return False
     with suppress(OSError), open(file, "rb") as stream:
         content = stream.read(READ_AT_MOST)
-        return re.search(r"^archlint: *\d", content.decode(encoding_of(content), "replace"), re.MULTILINE) is not None
+        return re.search(r"^archlint: *\d", decode_lossy(content), re.MULTILINE) is not None
     return False
 
 

@@ -13,7 +13,7 @@ from collections.abc import Callable
 from archlint.cli.output import is_stream
 from archlint.files.boundary import reject_link_out
 from archlint.files.errors import UsageError
-from archlint.manifest.text.decoding import encoding_of
+from archlint.manifest.text.decoding import decode_lossy
 from archlint.report.comment_heading import HEADING_START
 
 _COLOUR = re.compile(r"\x1b\[[\d;]*m")
@@ -119,7 +119,7 @@ def reject_other_file(path: str, format: str) -> None:
             content = stream.read()
     except OSError as error:
         raise UsageError(f"cannot write {path}: {error.strerror}") from error
-    if not is_report(content.decode(encoding_of(content), "replace"), format):
+    if not is_report(decode_lossy(content), format):
         raise UsageError(
             f"won't overwrite {path} (`output` in the configuration), which isn't an archlint {format} report; "
             "delete it or choose another file"

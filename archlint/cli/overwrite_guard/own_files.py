@@ -14,7 +14,7 @@ from archlint.files.boundary import reject_link_out, root_of
 from archlint.files.discovery import READ_AT_MOST
 from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
-from archlint.manifest.text.decoding import encoding_of
+from archlint.manifest.text.decoding import decode_lossy
 
 INDEX = "README.md"
 MAX_LISTED_FILES = 3
@@ -163,7 +163,7 @@ def _read_text(path: str) -> str:
             content = stream.read(4 * READ_AT_MOST)
     except OSError as error:
         return str(error)
-    return content.decode(encoding_of(content), "replace")
+    return decode_lossy(content)
 
 
 def _reject_inputs(paths: Iterable[str], inputs: Iterable[str]) -> None:

@@ -2,25 +2,16 @@
 
 from __future__ import annotations
 
-import re
+import codecs
+import json
 
 from archlint.manifest.text.problems import Place, Problem
 from archlint.manifest.text.spans import Lines
 
 MAX_BYTES = 16 * 1024 * 1024
 
-_BYTE_ORDER_MARKS = (
-    (b"\xff\xfe\x00\x00", "utf-32", "le"),
-    (b"\x00\x00\xfe\xff", "utf-32", "be"),
-    (b"\xff\xfe", "utf-16", "le"),
-    (b"\xfe\xff", "utf-16", "be"),
-)
-"""Windows saves text with these marks. They are unambiguous, so such files are read as they are."""
-_UNMARKED = (
-    (re.compile(rb"\x00{3}[^\x00]|[^\x00]\x00{3}", re.DOTALL), "UTF-32"),
-    (re.compile(rb"\x00[^\x00]\x00[^\x00]|[^\x00]\x00[^\x00]\x00", re.DOTALL), "UTF-16"),
-)
-_BOM = b"\xef\xbb\xbf"
+_UNMARKED = {"utf-16-le": "UTF-16", "utf-16-be": "UTF-16", "utf-32-le": "UTF-32", "utf-32-be": "UTF-32"}
+"""Guesses for a file without a byte order mark. A stray zero byte causes one too, and would garble the whole file."""
 _START = Place(1, 1, 1, 1)
 
 
@@ -37,46 +28,42 @@ def decode(source: bytes) -> tuple[str, Problem | None]:
 
 def decode_text(source: bytes) -> tuple[str, Problem | None]:
     """Return the text of a file of any size without its byte order mark, and a problem if it is badly encoded."""
-    for mark, encoding, _ in _BYTE_ORDER_MARKS:
-        if source.startswith(mark):
-            try:
-                return source.decode(encoding), None
-            except UnicodeDecodeError:
-                message = f"the file mixes {encoding.upper()} with another encoding; save it as UTF-8"
-                return "", Problem("MAN001", message, (), "place", _START)
-    if unmarked := _unmarked_encoding(source):
-        message = f"the file is encoded as {unmarked}; save it as UTF-8"
+    encoding = json.detect_encoding(source)
+    if encoding in _UNMARKED:
+        message = f"the file is encoded as {_UNMARKED[encoding]}; save it as UTF-8"
         return "", Problem("MAN001", message, (), "place", _START)
-    source = source.removeprefix(_BOM)
     try:
-        return source.decode(), None
+        return source.decode(encoding), None
     except UnicodeDecodeError as error:
-        return source.decode(errors="replace"), _not_utf8_problem(source, error.start)
+        if error.encoding == "utf-8":
+            return decode_lossy(source), _not_utf8_problem(error)
+        message = f"the file mixes {encoding.upper()} with another encoding; save it as UTF-8"
+        return "", Problem("MAN001", message, (), "place", _START)
+
+
+def decode_lossy(source: bytes) -> str:
+    """Return a file's text with U+FFFD in place of invalid bytes. Never write it back."""
+    return source.decode(json.detect_encoding(source), errors="replace")
 
 
 def encoding_of(source: bytes) -> str:
     """Return the codec that reads a file by its byte order mark, and drops the mark."""
-    return next((encoding for mark, encoding, _ in _BYTE_ORDER_MARKS if source.startswith(mark)), "utf-8-sig")
+    encoding = json.detect_encoding(source)
+    return "utf-8" if encoding in _UNMARKED else encoding
 
 
 def encoded_like(source: bytes, text: str) -> bytes:
-    """Return the text in the encoding of `source`, with the same byte order mark."""
-    for mark, encoding, order in _BYTE_ORDER_MARKS:
-        if source.startswith(mark):
-            return mark + text.encode(f"{encoding}-{order}")
-    return text.encode("utf-8-sig" if source.startswith(_BOM) else "utf-8")
+    """Return the text in the encoding of `source`, with the same byte order and byte order mark."""
+    encoding = encoding_of(source)
+    # These two codecs read either byte order, but write the machine's.
+    if encoding in ("utf-16", "utf-32"):
+        order = "le" if source.startswith(codecs.BOM_UTF16_LE) else "be"
+        return f"\ufeff{text}".encode(f"{encoding}-{order}")
+    return text.encode(encoding)
 
 
-def _unmarked_encoding(source: bytes) -> str | None:
-    """Return "UTF-32" or "UTF-16" if the first bytes look like it without a byte order mark, else None."""
-    for pattern, encoding in _UNMARKED:
-        if pattern.match(source):
-            return encoding
-    return None
-
-
-def _not_utf8_problem(source: bytes, index: int) -> Problem:
-    before = source[:index].decode()
+def _not_utf8_problem(error: UnicodeDecodeError) -> Problem:
+    before = error.object[: error.start].decode()
     line, column = Lines(before).position(len(before))
-    message = f"byte 0x{source[index]:02X} is not valid UTF-8; save the file as UTF-8"
+    message = f"byte 0x{error.object[error.start]:02X} is not valid UTF-8; save the file as UTF-8"
     return Problem("MAN001", message, (), "place", Place(line, column, line, column + 1))

@@ -6,10 +6,11 @@ import re
 from collections.abc import Iterator
 from functools import cached_property
 
-from archlint.importers.reading.files import ParsedFile, decode
+from archlint.importers.reading.files import ParsedFile
 from archlint.importers.selection.folder import Folder
 from archlint.knowledge.languages import language_of
-from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceError, SourceFile
+from archlint.manifest.text.decoding import decode_lossy
+from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceFile
 from archlint.production.programs import Value
 from archlint.source_code.settings.code_text import CodeText
 
@@ -83,10 +84,8 @@ class FileText(Text):
 
     def __init__(self, folder: Folder, path: str) -> None:
         content = folder.content(path)
-        try:
-            text = decode(path, content) if len(content) <= _MAX_BYTES else UNKNOWN_TEXT
-        except SourceError:
-            text = content.decode("latin-1")
+        # U+FFFD in a name, as in a Latin-1 file with `def créer`, is a syntax error that would hide the function.
+        text = decode_lossy(content).replace("\ufffd", "_") if len(content) <= _MAX_BYTES else UNKNOWN_TEXT
         super().__init__(path, text)
         self._folder = folder
 
