@@ -180,9 +180,6 @@ def _is_folder_gone() -> bool:
 
 def _dispatch(arguments: Sequence[str]) -> int:
     """Run the command or the shell completion that is asked for, and return its exit code."""
-    # With ASCII, a file with an accent in its name would seem to be missing.
-    if sys.getfilesystemencoding() == "ascii":
-        raise UsageError("Python's UTF-8 mode is off and the locale is ASCII; set `PYTHONUTF8=1` or a UTF-8 locale")
     if instruction := os.environ.get(COMPLETION):
         return shell_complete(group, {}, "archlint", COMPLETION, instruction)
     # Not through click's `main`, which turns a broken pipe into exit code 1 before a caller can see it.
@@ -194,8 +191,17 @@ def _dispatch(arguments: Sequence[str]) -> int:
     return code if isinstance(code, int) else exit_codes.CLEAN
 
 
+def _restart_in_utf8_mode() -> None:
+    """Restart Python in UTF-8 mode if it encodes file names as ASCII."""
+    # UTF-8 mode is the default, but `PYTHONUTF8=0` turns it off. With ASCII, Python cannot open a name with an accent.
+    if sys.getfilesystemencoding() == "ascii" and "utf8" not in sys._xoptions:
+        with suppress(OSError):
+            os.execv(sys.executable, [sys.executable, "-X", "utf8", *sys.orig_argv[1:]])
+
+
 def run() -> NoReturn:
     """Run the installed `archlint` command, and end the process with its exit code."""
+    _restart_in_utf8_mode()
     for name, mode in (("stdin", "r"), ("stdout", "w"), ("stderr", "w")):
         if getattr(sys, name) is None:  # closed, as some schedulers start programs
             setattr(sys, name, open(os.devnull, mode, encoding="utf-8"))  # noqa: SIM115 - for the whole process

@@ -55,23 +55,13 @@ def test_another_spelling_of_a_changed_file_gives_the_base_file(listed, asked):
     assert list(Overlay(nodes).entries(".")) == [".git", listed]
 
 
-def run_gate_with(**variables):
-    return subprocess.run(
-        [sys.executable, "-m", "archlint", *GATE, *FILES], env=os.environ | variables, capture_output=True
-    )
-
-
-@pytest.mark.skipif(sys.platform != "linux", reason="macOS and Windows encode file names as UTF-8 in any locale")
-def test_an_ascii_locale_without_utf8_mode_is_rejected():
-    done = run_gate_with(LC_ALL="C", PYTHONUTF8="0")
-    assert done.returncode == 2
-    assert b"set `PYTHONUTF8=1`" in done.stderr
-
-
 def test_a_folder_with_an_accent_under_an_ascii_locale(gate):
     commit({"läden/main.tf": SOUND})
     write({"läden/main.tf": DATABASE})
-    done = run_gate_with(LC_ALL="C", PYTHONUTF8="", PYTHONCOERCECLOCALE="0")
+    locale = {"LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0"}
+    done = subprocess.run(
+        [sys.executable, "-m", "archlint", *GATE, *FILES], env=os.environ | locale, capture_output=True
+    )
     assert done.returncode == 1
     assert gate(*FILES)[0]["fingerprint"].encode() in done.stdout
 
