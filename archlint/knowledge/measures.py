@@ -1,4 +1,4 @@
-"""Two closed tables: the measures that limits may bound, and the units in which they may be written."""
+"""Two closed tables: the manifest quantities (measures) that limits may bound, and the units to write them in."""
 
 from __future__ import annotations
 

@@ -22,6 +22,7 @@ from archlint.system.elements import Component, Topic, stated
 lazy from archlint.analysis.formulas.relief import parts_needed
 
 Unit = Literal["row", "key", "range", "prefix", "shard"]
+"""What a partition limit applies to."""
 
 
 @dataclass(frozen=True, slots=True)
