@@ -1,5 +1,1 @@
 """archlint: a linter for architecture."""
-
-from archlint import compat
-
-compat.install()

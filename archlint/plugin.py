@@ -1,4 +1,4 @@
-"""The public API for writing checks. docs/reference/plugin-api.md lists everything that is public.
+"""The public API for writing checks. The tables of docs/reference/plugin-api.md list everything that is public.
 
 A check is a decorated function that yields findings. The type annotation on its first parameter selects what it visits,
 and its docstring is its documentation:
@@ -25,7 +25,7 @@ lazy import annotationlib
 
 from archlint.analysis.values import Known, Unknown
 from archlint.common.records import dataclass, field
-from archlint.fix import Fix, Remedy, edit, either, implied_edit, quoted_edit
+from archlint.fix import Fix, Remedy, edit, either, implied_edit, manual_step, quoted_edit
 from archlint.manifest.absent import NotApplicable
 from archlint.manifest.units import Dimension, UnitError, format_quantity, parse_quantity
 from archlint.system.elements import (
@@ -60,6 +60,7 @@ from archlint.system.extension import Extension
 from archlint.system.suppressions import Ignore, Waiver
 from archlint.system.traits import LimitKind, OpenField, Trait
 from archlint.version import PLUGIN_API as API_VERSION
+lazy from archlint.analysis.analyses import Analyses
 lazy from archlint.production.certainty import is_certain
 lazy from archlint.production.changes import Change, Revisions
 lazy from archlint.production.findings import FileFinding
@@ -75,6 +76,7 @@ __all__ = [
     "INFO",
     "NONE",
     "WARNING",
+    "Analyses",
     "Broker",
     "Cache",
     "Call",
@@ -131,6 +133,7 @@ __all__ = [
     "implied_edit",
     "is_certain",
     "is_stated",
+    "manual_step",
     "need",
     "present",
     "quantity",

@@ -3,5 +3,5 @@
 BUILT_IN = "archlint"
 """The distribution of the built-in checks."""
 VERSION = "0.1.0"
-PLUGIN_API = "1.4"
-"""The version of `archlint.plugin`. A removal or change raises the major number, an addition the minor."""
+PLUGIN_API = "1.5"
+"""The version of `archlint.plugin`. Breaking a documented name raises the major number, and adding one the minor."""

@@ -173,9 +173,6 @@ MAY_READ_DRAFTED = {
     "archlint/engine/running/mentions.py:mentioned_in": "loads the checks of live manifests",
     "archlint/engine/suppression/ignores.py:commented_manifest": "a merged tree has other paths than the text",
     "archlint/engine/system_checks.py:_origins": "skips work if no value has an origin",
-    "archlint/analysis/growing/growing_analyses.py:__init__": "copies the released `Analyses.drafted`",
-    "archlint/engine/running/runner.py:_fresh_analyses": "copies the released `Analyses.drafted`",
-    "archlint/engine/trials.py:_link_copy": "copies the released `Analyses.drafted`",
 }
 OTHER_OWNERS_OF_DRAFTED = ("self", "report", "layers", "copy", "merge", "cached", "_now")
 """Endings of the expressions whose `drafted` belongs to another class."""

@@ -54,11 +54,9 @@ RETIRED_IN_CODE = {
     r"(un)?stated": "set, declared",
 }
 RETIRED_IN_NAMES = re.compile(r"walls?|(un)?judge[sd]?|promise[sd]?|figures?|slots|tries|refuse[sd]?|older|newer")
-WITHOUT_RELEASED_NAMES = ("queries", "report", "gate")
+WITH_STANDARD_NAMES = ("queries", "report", "gate")
 
 SOURCES = sorted(path for folder in ("archlint", "checks", "tools") for path in (ROOT / folder).rglob("*.py"))
-# Its patterns recognise reports written by earlier releases.
-OLD_REPORTS = ROOT / "archlint" / "cli" / "overwrite_guard" / "old_reports.py"
 READMES = [ROOT / folder / "README.md" for folder in (".", "fixtures", "lab")]
 PAGES = [*READMES, ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/**/*.md"))]
 KNOWLEDGE = ROOT / "archlint" / "knowledge"
@@ -94,18 +92,13 @@ def is_docstring(node: ast.AST) -> bool:
 
 
 def names_of(tree: ast.Module) -> Iterator[str]:
-    """What a module calls its functions, classes, arguments and variables; old names that stay as aliases left out."""
-    aliases = {
-        id(node.targets[0])
-        for node in ast.walk(tree)
-        if isinstance(node, ast.Assign) and isinstance(node.value, ast.Name)
-    }
+    """What a module calls its functions, classes, arguments and variables."""
     for node in ast.walk(tree):
         if isinstance(node, ast.FunctionDef | ast.ClassDef):
             yield node.name
         elif isinstance(node, ast.arg):
             yield node.arg
-        elif isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store) and id(node) not in aliases:
+        elif isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store):
             yield node.id
 
 
@@ -135,7 +128,7 @@ def commands(path: str, command: click.Command, context: click.Context) -> Itera
 
 
 def test_messages_remedies_and_descriptions_use_plain_words() -> None:
-    trees = ((path, ast.parse(path.read_text("utf-8"))) for path in SOURCES if path != OLD_REPORTS)
+    trees = ((path, ast.parse(path.read_text("utf-8"))) for path in SOURCES)
     found = {
         str(path.relative_to(ROOT)): said
         for path, tree in trees
@@ -177,8 +170,8 @@ def test_docstrings_and_comments_use_plain_words() -> None:
     assert {path: words for path, words in found.items() if words} == {}
 
 
-@pytest.mark.parametrize("package", WITHOUT_RELEASED_NAMES)
-def test_a_package_without_released_names_has_no_retired_name(package: str) -> None:
+@pytest.mark.parametrize("package", WITH_STANDARD_NAMES)
+def test_a_package_has_no_retired_name(package: str) -> None:
     trees = [ast.parse(path.read_text("utf-8")) for path in (ROOT / "archlint" / package).rglob("*.py")]
     names = {name for tree in trees for name in names_of(tree) if not name.startswith("__")}
     assert names

@@ -54,21 +54,13 @@ class Analyses:
     """The analyses passed to every manifest check.
 
     `systems` has the run's systems by name. `knowledge` is the read-only technology catalogue. `today` is the date used
-    to compute ages. `drafted` means that all systems are drafts. A run can mix drafts and hand-written systems, so
-    checks should use `Element.is_imported` instead.
+    to compute ages.
     """
 
-    def __init__(
-        self,
-        systems: Mapping[str, System],
-        knowledge: Catalogue,
-        today: datetime.date,
-        drafted: bool = False,
-    ) -> None:
+    def __init__(self, systems: Mapping[str, System], knowledge: Catalogue, today: datetime.date) -> None:
         self.systems = systems
         self.knowledge = knowledge
         self.today = today
-        self.drafted = drafted
         self._declared: Analyses | None = None
 
     @property
@@ -81,7 +73,7 @@ class Analyses:
 
         Load-independent analyses that have already been computed are reused.
         """
-        analyses = Analyses(self.systems, self.knowledge, self.today, self.drafted)
+        analyses = Analyses(self.systems, self.knowledge, self.today)
         vars(analyses).update({name: analysis for name, analysis in vars(self).items() if name in STEADY})
         analyses.load = load
         return analyses
@@ -121,7 +113,7 @@ class Analyses:
         for systems in related_systems(self.systems):
             analyses = self
             if len(systems) < len(self.systems):
-                analyses = Analyses(systems, self.knowledge, self.today, self.drafted)
+                analyses = Analyses(systems, self.knowledge, self.today)
                 # Locations and providers are shared, so what unrelated systems declare about them still applies.
                 analyses.geography = self.geography
                 analyses.availability = self.availability
@@ -268,7 +260,7 @@ class Analyses:
         if not self._has_regions and len({name for names in regions_by_component.values() for name in names}) < 2:
             return None
         geography = TypicalGeography(self.geography, regions_by_component)
-        typical = Analyses(self.systems, self.knowledge, self.today, self.drafted)
+        typical = Analyses(self.systems, self.knowledge, self.today)
         typical.geography = geography
         typical._has_regions = True
         typical.load = self.load

@@ -111,10 +111,7 @@ def upsert_comment(host: CommentApi, report: str, folder: str = ".") -> str:
     Each job has one comment for each folder that it checks.
     """
     mark = _mark(folder, host.job)
-    mark_without_job = _mark(folder, "")
-    own_comments = list(_own_comments(host))
-    # Comments written by version 0.1 have no job in their mark.
-    old_comment = _first_with_mark(own_comments, mark) or _first_with_mark(own_comments, mark_without_job)
+    old_comment = _comment_with_mark(host, mark)
     if old_comment is None and report.startswith(QUIET_HEADINGS):
         return "comment not posted: nothing to report"
     body = f"{mark}\n{report}"
@@ -129,7 +126,8 @@ def upsert_comment(host: CommentApi, report: str, folder: str = ".") -> str:
     return "comment updated"
 
 
-def _first_with_mark(comments: list[dict[str, Any]], mark: str) -> dict[str, Any] | None:
+def _comment_with_mark(host: CommentApi, mark: str) -> dict[str, Any] | None:
+    comments = list(_own_comments(host))
     # Only the start counts, because a reply that quotes the comment contains the mark too.
     return next((comment for comment in comments if comment["body"].startswith(mark)), None)
 

@@ -100,22 +100,22 @@ class TrialScope:
 
 def link_files(files: list[Loaded], request: Request, catalogue: Catalogue) -> LinkedManifests:
     """Link loaded manifests into systems, read their technology settings, and set up their analyses."""
-    return _link(files, catalogue, request.today, all(file.document.layers for file in files))
+    return _link(files, catalogue, request.today)
 
 
 def link_alone(document: Document, catalogue: Catalogue, today: date, known: Known | None = None) -> LinkedManifests:
     """Validate one manifest, and link it without the other systems. `known` saves validating equal parts again."""
-    return _link([load_document(document, known=known)], catalogue, today, bool(document.layers))
+    return _link([load_document(document, known=known)], catalogue, today)
 
 
-def _link(files: list[Loaded], catalogue: Catalogue, today: date, drafted: bool) -> LinkedManifests:
+def _link(files: list[Loaded], catalogue: Catalogue, today: date) -> LinkedManifests:
     workspace = link(files, catalogue)
     read_settings(workspace, catalogue)
-    return LinkedManifests(files, workspace, Analyses(workspace.systems, catalogue, today, drafted))
+    return LinkedManifests(files, workspace, Analyses(workspace.systems, catalogue, today))
 
 
 def _link_copy(files: list[Loaded], original: Analyses) -> LinkedManifests:
-    return _link(files, original.knowledge, original.today, original.drafted)
+    return _link(files, original.knowledge, original.today)
 
 
 def with_edits(systems: LinkedManifests, edited: Iterable[Loaded]) -> LinkedManifests:

@@ -36,13 +36,11 @@ datastores:
 # flows:
 #   buy: {{entry: web, peak: 200/s, slo: {{availability: 99.9%, latency_p99: 1s, window: 30d}}}}
 """
-_HEADINGS = ("Describe your system here", "What archlint knows of this system")
-"""How the starter begins, now and in earlier releases."""
 
 
 def is_starter(text: str) -> bool:
     """Return whether a manifest is still the starter manifest, with only the placeholder service and store."""
-    has_heading = any(heading in text[:500] for heading in _HEADINGS)
+    has_heading = "Describe your system here" in text[:500]
     return has_heading and _significant_lines(text) == _significant_lines(STARTER)
 
 

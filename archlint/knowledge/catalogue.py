@@ -15,7 +15,6 @@ lazy from difflib import get_close_matches
 
 from archlint.knowledge.errors import CatalogueError
 from archlint.knowledge.running import Names, Running, Variants, run_as
-from archlint.renamed_parameters import old_keyword
 lazy from archlint.knowledge.behaviours import BehaviourName, Behaviours, does
 lazy from archlint.knowledge.blocks.block import Block, Layer
 lazy from archlint.knowledge.blocks.building import build_block
@@ -136,12 +135,6 @@ class Catalogue:
         """Return the behaviours that a technology may have, in any mode, version or tier."""
         return {behaviour for slug in running.lineage for behaviour in self._behaviours.get(slug, ())}
 
-    @old_keyword("slug", now="name")
-    def delivers_again(self, name: str) -> bool:
-        """Return whether a broker, by default, delivers a message again after a lost acknowledgement."""
-        return self.does(self.running(name), "delivers-again") is True
-
-    @old_keyword("slug", now="name")
     def passes_on(self, name: str) -> bool:
         """Return whether a broker forwards messages at once, so that none waits in it."""
         return self.does(self.running(name), "passes-on") is True

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Literal, get_args
 
 from archlint.common.records import dataclass
-from archlint.common.time_units import YEAR
 from archlint.knowledge.source import Confidence, Provenance, Source
 
 Element = Literal[
@@ -68,11 +67,3 @@ class FailureRate:
     covers: str
     failures_per_year: Estimate
     recovery: Estimate | None = None
-
-    @property
-    def unavailability(self) -> float | None:
-        """Return the expected share of time down, from the typical values; None if the recovery time is unknown."""
-        if self.recovery is None:
-            return None
-        mean_between = YEAR / self.failures_per_year.typical
-        return self.recovery.typical / (mean_between + self.recovery.typical)

@@ -44,12 +44,9 @@ __all__ = [
     "parse_duration",
     "parse_fraction",
     "parse_growth",
-    "parse_money",
-    "parse_multiple",
     "parse_quantity",
     "parse_rate",
     "parse_throughput",
-    "parse_transfer_price",
     "pattern",
 ]
 
@@ -138,21 +135,6 @@ def parse_throughput(value: object, worst: Worst = "high") -> float:
 def parse_fraction(value: object, worst: Worst = "high") -> float:
     """Return a percentage as a fraction from 0 to 1."""
     return parse_quantity(value, "fraction", worst)
-
-
-def parse_multiple(value: object, worst: Worst = "high") -> float:
-    """Return a multiple such as `1.5x` as a factor."""
-    return parse_quantity(value, "multiple", worst)
-
-
-def parse_money(value: object, worst: Worst = "high") -> float:
-    """Return a cost in USD per month."""
-    return parse_quantity(value, "money", worst)
-
-
-def parse_transfer_price(value: object, worst: Worst = "high") -> float:
-    """Return a price in USD per GB."""
-    return parse_quantity(value, "transfer_price", worst)
 
 
 def parse_count(value: object) -> int:

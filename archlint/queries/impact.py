@@ -37,8 +37,6 @@ from archlint.queries.impact_shortages import shortages
 from archlint.queries.impact_steps import action_text, key_steps, ordered_actions
 from archlint.queries.impact_timeline import Cause, Stage, causes, overall_state, stages
 from archlint.queries.incident_response import cold_caches, containment_steps, owners
-from archlint.queries.ranking import entries as entries
-from archlint.queries.ranking import ranking as ranking
 from archlint.queries.recovery.component import pause_steps
 from archlint.queries.recovery.outage import has_runbook, outage_steps
 from archlint.queries.trials import OverrideTrials

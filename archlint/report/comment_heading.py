@@ -12,4 +12,4 @@ def comment_heading(verdict: str, counts: str) -> str:
 
 
 QUIET_HEADINGS = (comment_heading(PASSED, NOTHING_TO_REPORT), comment_heading(PASSED, NO_FINDINGS_IN))
-"""A report that starts with one of these gets no new comment. If you reword one, keep its released form here too."""
+"""A report that starts with one of these gets no new comment."""

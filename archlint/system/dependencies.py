@@ -50,7 +50,7 @@ def join(source: Component, targets: tuple[Component, ...], kind: str, item: Ele
         hard = kind in _ALWAYS_HARD
         if kind in _RECOVERY:
             phase = "recovery"
-    edge = Dependency(source, targets, kind, item, hard=hard, phase=phase, fallback=fallback, stand_ins=fallbacks)
+    edge = Dependency(source, targets, kind, item, hard=hard, phase=phase, fallback=fallback, fallbacks=fallbacks)
     _register_edge(edge)
     if isinstance(item, Call):
         _add_network_edges(item, hard=hard, phase=phase)

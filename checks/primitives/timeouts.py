@@ -54,9 +54,6 @@ lazy from archlint.analysis.limits.run_limits import run_limit
 lazy from archlint.analysis.limits.stated_limits import Bound
 lazy from archlint.checks.fixes.bulkhead_sizes import limit_waiting
 
-LONG_LIVED = frozenset({"websocket", "websockets", "sse", "server-sent-events", "grpc-stream", "streaming"})
-"""Protocols whose calls last as long as both sides live; `stays_open` knows more of them."""
-
 _LONGEST_REQUEST = 300.0
 """Seconds. Whoever sent a request has given up by then."""
 

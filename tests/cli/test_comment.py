@@ -122,13 +122,6 @@ def test_each_job_folder_and_key_has_its_own_comment(host):
     assert last_lines(host) == ["shop 2", "blog 2", "billing 2", "strict 2"]
 
 
-def test_the_first_job_takes_over_the_comment_of_the_last_release(host):
-    host.notes.append([host.account, f"{OLD_MARK}\nold"])
-    host.run("shop")
-    host.run("blog", name="blog")
-    assert last_lines(host) == ["shop", "blog"]
-
-
 @pytest.mark.parametrize("report", ["### archlint: failed, 2 new findings", "### archlint: passed, nothing to report"])
 def test_a_comment_in_the_old_wording_is_updated_in_place(host, report):
     job = "931477fb318a" if host.key == "author" else "c99c960e3de2"  # as released, for GitLab and GitHub

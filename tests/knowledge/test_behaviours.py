@@ -67,5 +67,8 @@ def test_the_nearest_that_says_something_decides(lineage, setting, answer):
 
 def test_the_short_questions_take_any_name():
     catalogue = Catalogue()
-    assert [catalogue.delivers_again(name) for name in ("kafka", "apache-kafka@3", "etcd")] == [True, True, False]
+    answers = [
+        catalogue.does(catalogue.running(name), "delivers-again") for name in ("kafka", "apache-kafka@3", "etcd")
+    ]
+    assert [answer is True for answer in answers] == [True, True, False]
     assert [catalogue.passes_on(name) for name in ("amazon-sns", "sqs")] == [True, False]

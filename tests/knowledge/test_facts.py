@@ -99,12 +99,3 @@ def test_estimates_rise_and_carry_a_source() -> None:
 def test_larger_domains_fail_more_rarely() -> None:
     typical = {rate.element: rate.failures_per_year.typical for rate in Catalogue().failure_rates()}
     assert typical["instance"] > typical["host"] > typical["rack"] > typical["zone"] > typical["region"]
-
-
-def test_unavailability_is_recovery_over_the_whole_cycle() -> None:
-    rack = Catalogue().failure_rate("rack")
-    assert rack is not None
-    assert rack.unavailability == pytest.approx(3 * 3600 / (YEAR / 0.44 + 3 * 3600))
-    disk = Catalogue().failure_rate("disk")
-    assert disk is not None
-    assert disk.unavailability is None

@@ -20,6 +20,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.errors import CatalogueError
 from archlint.knowledge.facts_building import build_law
 from archlint.knowledge.reading import CatalogueFile
+from tests.support.queueing import mean_wait
 
 LAWS = {law.id: law for law in Catalogue().laws()}
 CHECKS = load_registry().checks
@@ -58,9 +59,9 @@ EXAMPLES: dict[str, list[float | None]] = {
     "hyrums-law": [],
     "murphys-law": [GIVEN, GIVEN, GIVEN, 100, 0.56, GIVEN, 100 * (1 - math.exp(-100 * 0.56 / 52))],
     "queueing": [
-        GIVEN, GIVEN, 7 / 10, 10, 7, 1000 * MMc(7, 0.1, 1).mean_wait,
-        GIVEN, 9 / 10, 10, 9, 1000 * MMc(9, 0.1, 1).mean_wait,
-        GIVEN, GIVEN, 1000 * MMc(9, 0.2, 2).mean_wait,
+        GIVEN, GIVEN, 7 / 10, 10, 7, 1000 * mean_wait(MMc(7, 0.1, 1)),
+        GIVEN, 9 / 10, 10, 9, 1000 * mean_wait(MMc(9, 0.1, 1)),
+        GIVEN, GIVEN, 1000 * mean_wait(MMc(9, 0.2, 2)),
     ],
     "brooks": [GIVEN, pairs(7), GIVEN, pairs(14)],
     "byzantine": [byzantine_members(1), byzantine_members(2), GIVEN, GIVEN, 3, 5],

@@ -11,6 +11,7 @@ from archlint.engine.registration import load_registry
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.problems.building import problem, problems
 from archlint.report.pages.field_search import fields_named
+from tests.support.queueing import mean_wait
 
 BUDGET = 30 * 86_400 * 0.001
 """Seconds that 99.9% allows in 30 days."""
@@ -25,7 +26,7 @@ FIGURES: dict[str, list[str]] = {
     "capacity-planning": [
         f"{1.05**12:.2f} times",
         f"{math.log(0.7 / 0.6) / math.log(1.05):.1f} months",
-        f"{MMc(0.7, 1, 1).mean_wait:.1f}",
+        f"{mean_wait(MMc(0.7, 1, 1)):.1f}",
     ],
     "rare-errors": [f"{100 * 0.99**100:.0f}%"],
     "self-healing": [],

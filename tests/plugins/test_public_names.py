@@ -1,73 +1,91 @@
-"""What docs/reference/plugin-api.md calls public is there, and stays there.
+"""The tables of docs/reference/plugin-api.md are the plugin API: all that they list exists."""
 
-To make a name public, add it to the page and here.
-"""
-
+import inspect
 import re
 from importlib import import_module
 from pathlib import Path
+from typing import get_args, get_type_hints
 
 import pytest
 
-from archlint import plugin
+from archlint import plugin, testing
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
-from archlint.testing import TODAY
-from tests.support.plugin_api import PUBLIC
 
 ROOT = Path(__file__).parents[2]
-SECTION = (
-    (ROOT / "docs/reference/plugin-api.md")
-    .read_text("utf-8")
-    .partition("## What is public")[2]
-    .partition("### Elements")[0]
-)
-LISTED = {
-    owner: re.findall(r"`([^`]+)`", names)
-    for owner, names in re.findall(r"^\| `([^`]+)` \| ([^|]+) \|", SECTION, re.MULTILINE)
-}
-OF_PLUGIN = """
-API_VERSION ERROR INFO NONE WARNING Broker Cache Call Caller Check Clear Client Component Consume Datastore Dependency
-Element Evaluation Evidence Extension External Finding Flow Ignore Item Iterator Job Known Lock Network NotApplicable
-Options Publish Related Service Severity System Topic Transaction Unknown Waiver check given is_stated need present
-quantity show stated Change FileFinding Object Part Production Resource Revisions Workload is_certain
-Citation Fix Remedy edit either implied_edit quoted_edit Rise Trait
-"""
+PAGE = (ROOT / "docs/reference/plugin-api.md").read_text("utf-8")
 
 
-def test_the_page_lists_what_is_public():
-    listed = {owner: " ".join(name.partition("(")[0] for name in names) for owner, names in LISTED.items()}
-    assert set(listed.pop("archlint.plugin").split()) - {"__all__"} <= set(plugin.__all__)
-    assert listed == PUBLIC
-    assert sorted(plugin.__all__) == sorted(OF_PLUGIN.split())
+def rows_of(heading):
+    """Return the rows of the tables whose first column has this heading. A cell is the list of its code spans."""
+    tables = re.findall(rf"^\| {re.escape(heading)} \|.*\n\|---.*\n((?:\|.*\n)+)", PAGE, re.MULTILINE)
+    assert tables, heading
+    lines = "".join(tables).splitlines()
+    return [[re.findall(r"`([^`]+)`", cell) for cell in line.split(" | ")] for line in lines]
 
 
-@pytest.mark.parametrize("module", [owner for owner in PUBLIC if owner.startswith("archlint")])
-def test_each_name_imports(module):
-    assert [name for name in LISTED[module] if not hasattr(import_module(module), name)] == []
+def listed(heading, column):
+    """Return each owner in the first column with each name in another."""
+    return [(owner, name) for row in rows_of(heading) for owner in row[0] for name in row[column]]
 
 
-@pytest.mark.parametrize("owner", [owner for owner in PUBLIC if owner.startswith("analyses")])
-def test_each_use_runs_as_the_page_writes_it(owner):
+def names_in(use):
+    """Return the names in a chain of members: `objects` and `of` for `objects.of(kind)`."""
+    return re.sub(r"\(.*?\)|\[.*?\]", "", use).split(".")
+
+
+def type_of(member):
+    """Return the class itself, or the class that a function or property returns. Of a tuple, that of its items."""
+    if isinstance(member, type):
+        return member
+    returned = get_type_hints(getattr(member, "fget", None) or getattr(member, "func", member))["return"]
+    return next(iter(get_args(returned)), returned)
+
+
+def member_of(owner, name):
+    """Return the class of an attribute or field, or the member itself. Raises AttributeError if it doesn't exist."""
+    if name in owner.__static_attributes__:
+        return object
+    is_field = any(name in inspect.get_annotations(base) for base in owner.__mro__)
+    return get_type_hints(owner)[name] if is_field else getattr(owner, name)
+
+
+def test_each_name_exists_and_the_plugin_module_exports_no_other():
+    names = listed("Module", column=2)
+    assert [(module, name) for module, name in names if not hasattr(import_module(module), name)] == []
+    exported = {}
+    exec("from archlint.plugin import *", {}, exported)
+    assert sorted(exported) == sorted(name for module, name in names if module == "archlint.plugin")
+
+
+@pytest.mark.parametrize(("owner", "member"), [*listed("Class", column=1), *listed("Element", column=1)])
+def test_each_member_exists(owner, member):
+    first, *others = names_in(f"{owner}.{member}")
+    found = getattr(plugin if first in plugin.__all__ else testing, first)
+    for name in others:
+        found = member_of(type_of(found), name)
+
+
+def test_each_argument_and_trait_exists():
+    uses = [f"Finding({use})" for row in rows_of("`Finding` argument") for use in row[0] if "=" in use]
+    uses += [f"@check({use})" for row in rows_of("`@check` argument") for use in row[0]]
+    uses += [use for row in rows_of("Argument") for use in row[0]]
+    for use in uses:
+        parameters = get_type_hints(plugin.check if use.startswith("@check") else plugin.Finding)
+        assert set(re.findall(r"(\w+)=", use)) <= parameters.keys(), use
+    assert {trait for row in rows_of("Trait") for trait in row[0]} <= plugin.Trait.__members__.keys()
+
+
+def test_each_analysis_runs_as_the_page_writes_it():
     storefront = ROOT / "fixtures" / "systems" / "storefront.archlint.yaml"
-    analyses = load_workspace(Request(today=TODAY, paths=(str(storefront),))).analyses
+    analyses = load_workspace(Request(today=testing.TODAY, paths=(str(storefront),))).analyses
     (system,) = analyses.systems.values()
     flow = next(iter(system.flows.values()))
     store = next(iter(system.datastores.values()))
     values = {"analyses": analyses, "flow": flow, "store": store, "component": flow.entry, "q": 0.99}
     values |= {"call": next(iter(system.calls)), "publish": next(iter(system.publishes))}
     values |= {"entries": [flow], "flows": [flow], "components": [store]}
-    for use in LISTED[owner]:
+    for owner, use in listed("Object", column=1):
         eval(f"{owner}.{use}", values)
         by_keyword = re.sub(r"(\w+)(?=[,)])", r"\1=\1", use)
         eval(f"{owner}.{by_keyword}", values)
-
-
-def test_elements_have_the_attributes_that_the_page_lists() -> None:
-    page = (ROOT / "docs/reference/plugin-api.md").read_text("utf-8")
-    table = page.partition("### Elements")[2].partition("\n## ")[0]
-    rows = [line.split("|") for line in table.splitlines() if line.startswith("| `")]
-    assert len(rows) == 10
-    for _, kinds, attributes, *_ in rows:
-        for kind in re.findall(r"`(\w+)`", kinds):
-            assert set(re.findall(r"`(\w+)`", attributes)) <= set(dir(getattr(plugin, kind))), kind

@@ -17,7 +17,7 @@ from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.queries import slo as slo_query
-from archlint.queries.impact import ranking
+from archlint.queries.ranking import ranking
 from archlint.queries.slo import objectives
 from archlint.report.analysis.ranking_text import ranking_text
 from archlint.report.analysis.slo_text import slo_text

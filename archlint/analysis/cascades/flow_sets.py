@@ -8,14 +8,12 @@ from functools import cache
 
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.units import Step, Unit, Units, starts_of, units_of
-from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Call, Element, Flow, System
 
 
 class FlowSets:
     """The flows that load or need each element. Flows are given by their labels, in the order of the run."""
 
-    @old_keyword("ways", now="graph")
     def __init__(self, systems: Mapping[str, System], graph: RequestGraph) -> None:
         self._systems = systems
         self._units = units_of(next(iter(systems.values()))) if systems else Units(systems)

@@ -16,16 +16,9 @@ from typing import NamedTuple, TypeAlias
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.cascades.cached_answers import AfterExpiry, CachedAnswers
 from archlint.analysis.cascades.cascade import Cascade, Loss, OutageModel, cascade, has_capacities
-from archlint.analysis.cascades.lost_time import Ends as Ends
-from archlint.analysis.cascades.lost_time import LostTimes
-from archlint.analysis.cascades.lost_time import all_lost as all_lost
-from archlint.analysis.cascades.lost_time import stated_common_cause as stated_common_cause
-from archlint.analysis.cascades.lost_time import time_lost as time_lost
+from archlint.analysis.cascades.lost_time import Ends, LostTimes
 from archlint.analysis.cascades.paths import FailingPaths
-from archlint.analysis.cascades.stopping import MOST_FOR_PAIRS as MOST_FOR_PAIRS
-from archlint.analysis.cascades.stopping import Element as Element
-from archlint.analysis.cascades.stopping import SharedFate as SharedFate
-from archlint.analysis.cascades.stopping import Stopping
+from archlint.analysis.cascades.stopping import Element, SharedFate, Stopping
 from archlint.analysis.cascades.transitions import cached_for, failing_over
 from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.formulas.graph import postorder

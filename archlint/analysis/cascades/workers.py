@@ -10,7 +10,6 @@ from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.formulas.closures.widest import Closures
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.paths import Entry
-from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Component, Flow
 
 
@@ -28,7 +27,6 @@ class Needed:
     If `among` is given, only those components are reported.
     """
 
-    @old_keyword("ways", now="graph")
     def __init__(self, graph: RequestGraph, among: Container[Component] | None = None) -> None:
         self._graph = graph
         self._bits = Bits[Component]()

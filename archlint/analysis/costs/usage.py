@@ -17,7 +17,6 @@ from archlint.analysis.requests.links import is_dead_letter
 from archlint.analysis.technology import runs
 from archlint.analysis.values import Known, Unknown
 from archlint.common.time_units import MONTH
-from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Broker, Cache, Component, Datastore, given, stated
 lazy from archlint.knowledge.planning.price import Price
 
@@ -36,7 +35,6 @@ def usage_prices(tariff: Tariff) -> list[Price]:
     return [price for price in prices if price.when or price.pays not in replaced]
 
 
-@old_keyword("tariff", now="prices")
 def usage_charges(
     component: Component, prices: Iterable[Price], load: Load, words: Collection[str] = ()
 ) -> Iterator[Charge | Dependent]:

@@ -3,7 +3,7 @@
 Sources: A. K. Erlang, "Solution of some problems in the theory of probabilities of significance in automatic
 telephone exchanges" (1917), for Erlang B and C; J. D. C. Little, "A proof for the queuing formula L = λW"
 (1961); L. Kleinrock, "Queueing Systems", volume 1 (1975), chapter 3; D. Gross and C. M. Harris, "Fundamentals
-of Queueing Theory", for the distributions of waiting and response time.
+of Queueing Theory", for the distribution of waiting time.
 
 Rates are per second and times in seconds, though any consistent pair of units works. Offered load is in
 erlangs: arrival rate times service time, the mean number of servers busy if there were always one free.
@@ -106,11 +106,9 @@ class MMc:
 
     def wait_quantile(self, q: float) -> float:
         """Return the wait in seconds that a share q of arrivals does not exceed; 0 if so many do not wait."""
-        _check_share("q", q)
-        return self._wait_of_tail(1 - q)
-
-    def _wait_of_tail(self, share: float) -> float:
-        """Return the wait in seconds that this share of arrivals exceeds."""
+        if not 0 <= q <= 1:
+            raise ValueError(f"q must lie from 0 to 1, not {q}")
+        share = 1 - q
         if share >= self.wait_probability:
             return 0.0
         if share == 0 or not self.stable:
@@ -130,13 +128,6 @@ def _checked_quantity(name: str, value: float) -> float:
     if not 0 <= value < math.inf:
         raise ValueError(f"{name} must be at least 0 and finite, not {value}")
     return value
-
-
-def _check_share(name: str, value: float, *, zero: bool = True, one: bool = True) -> None:
-    """Raise ValueError unless the value is between 0 and 1. `zero` and `one` say whether these are allowed."""
-    if not 0 <= value <= 1 or (value == 0 and not zero) or (value == 1 and not one):
-        bounds = f"{'from' if zero else 'above'} 0 {'to' if one else 'to below'} 1"
-        raise ValueError(f"{name} must lie {bounds}, not {value}")
 
 
 def _check_count(name: str, value: int, least: int = 1) -> None:

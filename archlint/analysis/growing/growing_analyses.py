@@ -111,7 +111,7 @@ class _GrownAnalyses(Analyses):
 
     def __init__(self, today: Analyses, load: Load) -> None:
         self._today = today
-        super().__init__(today.systems, today.knowledge, today.today, today.drafted)
+        super().__init__(today.systems, today.knowledge, today.today)
         self.load = load
 
     @cached_property

@@ -30,7 +30,6 @@ from archlint.analysis.settings.stated_settings import StatedSettings
 from archlint.analysis.technology import known_tier_in, platforms_of, protocols_of, running, server_of, technology_of
 from archlint.analysis.values import Unknown
 from archlint.knowledge.measures import ACCESS_OF_MEASURE, MEASURES
-from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Component, Element, System, stated
 lazy from archlint.analysis.geography.gravity import Geography
 lazy from archlint.analysis.limits.accounts import Accounts
@@ -203,7 +202,6 @@ class Comparison:
 class Measures:
     """The measures of every component, compared with the limits of its technologies."""
 
-    @old_keyword("analyses", now="inputs")
     def __init__(self, inputs: Inputs) -> None:
         self.inputs = inputs
         self._settings = StatedSettings()

@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from archlint.analysis.memo import once
 from archlint.analysis.primitives.commits import commits_with, shortfall_of_commit
 from archlint.analysis.primitives.effects import (
-    IN_THE_SAME_TRANSACTION,  # noqa: F401 - a released name of this module
     commits_with_write,
     effects_of,
     effects_of_message,

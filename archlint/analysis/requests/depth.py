@@ -4,11 +4,9 @@ from __future__ import annotations
 
 from archlint.analysis.formulas.graph import Graph, strongly_connected_components
 from archlint.analysis.requests.graph import RequestGraph
-from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Component, Dependency, Flow
 
 
-@old_keyword("ways", now="graph")
 def longest_chain(flow: Flow, graph: RequestGraph) -> tuple[Component, ...]:
     """Return the components on the flow's longest chain of required calls, beginning with its entry.
 

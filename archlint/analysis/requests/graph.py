@@ -21,7 +21,6 @@ from archlint.analysis.requests.paths import (
 )
 from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.common.records import dataclass
-from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Cache, Call, Caller, Component, Dependency, Element, Flow, Outside, Publish, System
 from archlint.system.implied_calls import to_broker
 
@@ -352,7 +351,6 @@ def _index_edges_by_flow(component: Component) -> dict[str | None, list[int]]:
     return positions
 
 
-@old_keyword("ways", now="graph")
 def reach(sources: Iterable[tuple[Component, Flow | None]], graph: RequestGraph) -> dict[Component, Reached]:
     """Return all components that the entries use, each with the share of requests that need it (widest path)."""
     best: dict[Component, Reached] = {}

@@ -11,7 +11,6 @@ from archlint.analysis.requests.slo_scope import SloScope, own_flow
 from archlint.analysis.requests.started_work import work_started_by
 from archlint.analysis.requests.units import causes_of, restriction_of
 from archlint.common.records import dataclass, replace
-from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import NONE, Call, Caller, Component, Consume, Element, Flow, given, stated
 
 BEYOND_ONE_PROVIDER = 0.9999
@@ -151,7 +150,6 @@ class Objectives:
                     targets[component] = _target_with_share(value, reached, reached.flow)
         return targets
 
-    @old_keyword("topic", now="component")
     def completion(self, component: Component) -> Promise | None:
         """Return the shortest `completion` time of a flow whose work, messages included, reaches the component."""
         return self._completion.get(component)

@@ -20,7 +20,6 @@ from archlint.analysis.requests.covers import (
 from archlint.analysis.requests.optional_caches import falls_back_to_store
 from archlint.analysis.requests.units import request_makes
 from archlint.common.records import dataclass
-from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import (
     Cache,
     Call,
@@ -162,7 +161,6 @@ def _is_single_plain_target(targets: tuple[Component, ...]) -> bool:
     return len(targets) == 1 and not targets[0].replicas and not isinstance(targets[0], Cache)
 
 
-@old_keyword("stand_in", now="step")
 def answers_fully(step: StandInSpec) -> bool:
     """Return whether a fallback step gives callers as good a response as the target that it replaces."""
     if step.answer:

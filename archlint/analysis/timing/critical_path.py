@@ -41,6 +41,15 @@ class UnknownTail:
 
 
 @dataclass(frozen=True, slots=True)
+class Interval:
+    """Bounds on a latency quantile, in seconds. At `high`, each response is slower for a share `tail` of requests."""
+
+    low: float
+    high: float
+    tail: float
+
+
+@dataclass(frozen=True, slots=True)
 class Path:
     """The critical path from an entry. It has one way, a sequence of stages, for each kind of request."""
 
@@ -57,6 +66,27 @@ class Path:
             across_requests=min,
             view=lambda calls: calls.at_least(rare=1 - q),
         )
+
+    def bounds(self, q: float) -> Interval:
+        """Return lower and upper bounds on the path's latency at the quantile q. Part of the plugin API.
+
+        The lower bound is the slowest single step. The upper bound uses Boole's inequality, taking each of the k
+        responses at its quantile `1 - (1 - q)/k`.
+        """
+        tail = (1 - q) / max(1, self.leaves)
+
+        def part_time(part: LatencyTerm) -> float:
+            quantile = share_quantile(1 - tail, part.share)
+            return part.rounds * part.latency.most(quantile) if quantile > 0 else 0.0
+
+        high = self._total_time(
+            cache_key=("most", tail),
+            call_time=part_time,
+            in_sequence=math.fsum,
+            across_requests=max,
+            view=lambda calls: calls.at_most(tail),
+        )
+        return Interval(self.least(q), high, tail)
 
     def if_slow_together(self, q: float, *, with_transit: bool = True) -> float:
         """Return the path's time if every call is at its own declared q-quantile; infinite if one isn't set."""

@@ -51,7 +51,6 @@ def _parse_fail_on(text: str) -> str | float:
     help="Look for limits up to this multiple of peak load.",
 )
 @click.option("--after", type=click.Choice(("zone-loss",)), help="Show the headroom after this failure.")
-@click.option("--exact", is_flag=True, hidden=True)  # kept for compatibility: limits are always exact
 @format_option("text", "json")
 @gate_options(
     "error: a limit is exceeded today; warning: peak load is over 70% of a limit; info: any limit is found; "

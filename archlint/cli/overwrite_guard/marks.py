@@ -16,21 +16,6 @@ _MARK = re.compile(
 _COMMENTS = {".md": "\n[//]: # ({})\n", ".js": "// {}\n"}
 """Markdown has no comments; a link that nothing refers to is shown by no renderer."""
 
-_ON_A_DAY = r"by archlint [\w.]+,? on \d{4}-\d\d-\d\d\. "
-_BEFORE_MARKS = {
-    "runbook": (
-        (r"# Runbook\n\nWritten " + _ON_A_DAY + "Search this page", ""),
-        (r"# Alerts for Prometheus, each with the page that says what to do\. Made by archlint", ""),
-        (r"# .+\n\n.+\n\n## Meaning\n", _ON_A_DAY + r"\\\[general\]: known in the trade, not read in the manifest\.$"),
-    ),
-    "obligations": ((r"# What must be proven\n\nThe most important first\. Read each experiment", r"^- run: "),),
-}
-"""Files of version 0.1, which have no mark: how each starts, and how its last line ends.
-
-These can be written again from the manifest. A design, a draft and an experiment were made to be edited, so their
-headings prove nothing.
-"""
-
 
 @dataclass(frozen=True, slots=True)
 class Mark:
@@ -70,13 +55,3 @@ def checksum(text: str) -> str:
     lines = [line.rstrip() for line in text.splitlines()]
     content = "\n".join(line for line in lines if line and not _MARK.fullmatch(line))
     return hashlib.sha256(content.encode("utf-8", "replace")).hexdigest()[:16]
-
-
-def is_of_old_version(text: str, command: str) -> bool:
-    """Return whether the command wrote the text in a version that had no marks yet."""
-    lines = text.strip().splitlines() or [""]
-    start = "\n".join(lines[:6])
-    return any(
-        re.match(start_pattern, start) and re.search(end_pattern, lines[-1])
-        for start_pattern, end_pattern in _BEFORE_MARKS.get(command, ())
-    )

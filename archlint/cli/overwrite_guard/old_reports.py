@@ -19,63 +19,23 @@ from archlint.report.comment_heading import HEADING_START
 _COLOUR = re.compile(r"\x1b\[[\d;]*m")
 _SEVERITY, _CODE = r"(?:error|warning|info)", r"[A-Z]{2,}\d{3}"
 _FINDING = rf".+:\d+:\d+: {_SEVERITY} {_CODE}"
-_DATED = (
-    r"(?:Ran [\d,]+ checks? as of|Judged as of|, dated) \d{4}-\d\d-\d\d(?: with [\d,]+ checks?)?"
-    r"(?:; [\d,]+ findings? suppressed)?\.?"
-)
+_DATED = r"Ran [\d,]+ checks? as of \d{4}-\d\d-\d\d(?:; [\d,]+ findings? suppressed)?\.?"
 _COUNTS = r"(?:[Nn]o findings|[\d,]+ (?:errors?|warnings?|info))(?:[,;.]| in )|[Nn]o verdict: "
-_OUTCOME = (
-    r"(?:Passed(?:: (?:only|no) .+|, but no .+)?|Failed: (?:not all|a|errors|warnings|all) .+|Incomplete|No verdict)\.?"
-)
-_PASSED_CHANGE = (
-    r"(?:nothing differs from|no finding is new since|(?>\d.*? since)) (?=.*\.$).+\. (?:Passed(?:: .+)?|Incomplete)\.$"
-)
-"""The last line of a change that is not stopped, and often the only one."""
-# These two match `--quiet` reports and the wording of earlier releases. Never remove a pattern.
-_TEXT_STARTS = (
+_STATUS = r"(?:Passed|Failed|Incomplete|Needs review|No verdict)[.:]"
+
+_STATISTICS_ROW = rf" *[\d,]+  {_CODE}\["
+_QUIET_STARTS = (
     _FINDING,
-    r"Read (?:.|\n  )+:\s+[\d,]+\s+files?,\s+[\d,]+\s+component",
     rf"{_SEVERITY} {_CODE}\[",
     rf"(?:.+\n){{0,2}} ++\S+:\d++ ++{_SEVERITY} .*\b{_CODE}",
-    rf" *[\d,]+  {_CODE}\[",
-    rf"Fix first: {_CODE}|Worth stating next|not evaluated:\n  {_CODE}|fault: .+ failed: ",
-    r"[\d,]+ questions? (?:is|are) left on",
-    rf"Roles of files \(`roles` |assumed: (?s:.*){_DATED}",
-    rf"(?:Accepted|Not new): .*\S\s+{_CODE}",
-    r"Not shown: [\d,]+ info \(--format",
-    _COUNTS,
-    rf"(?:accepted|not new): .+ {_CODE}|nothing differs from |(?:no finding is new|\d.* (?:accepted|fixed)) since ",
-    _PASSED_CHANGE,
-    r".+:\d+: (?:Blocked|Risk|Advice|Note): ",
-    r"(?:Not judged|Unused, so not compared):\s+\S(?s:.*)\)\.\n|[\d,]+ files? not judged; ",
-    r"assumed: (?s:.*) (?:since|from) ",
-    rf"[A-Z][\w ,]+:\s+\S+:\d+(?::\d+)?\s+{_CODE}",
     rf".+:\d+:\d+: {_SEVERITY} not-shown-safe\n",
-    rf"(?:Not (?:checked|compared|read|judged)|Environment|Set aside|Left out as not production)[:, ](?s:.*){_DATED}",
-    _DATED,
-    r"No more questions\. archlint |Questions may (?:follow once|be missing,) |The selected checks raise no ",
-    r"Only less likely risks are left ",
-    r"Good to know \(--format full shows",
-    rf"(?:assumed|Not (?:checked|compared|read|judged)|Environment|Set aside|Left out as not production)[:, ]"
-    rf"(?s:.*)\n(?:{_COUNTS})",
-    rf"(?:[A-Z][\w ,]+:|This change) (?s:.*)\n{_PASSED_CHANGE}",
+    r".+:\d+: (?:Blocked|Risk|Advice|Note): ",
+    r"fault: .+ failed: ",
+    _STATISTICS_ROW,
 )
-_TEXT_ENDS = (
-    _FINDING,
-    r"  +\S",
-    rf".*{_DATED}$",
-    r"(?:not evaluated|fault|Environment|Set aside|Left out as not production|Not read|Not shown):(?: |$)",
-    _PASSED_CHANGE,
-    r"Not judged: ",
-    r".+:\d+: (?:Advice|Note): ",
-    r"checked [\d,]+ of ",
-    _COUNTS,
-    r"nothing differs from |no finding is new since |\d.* since |[\d,]+ files? not judged; ",
-    rf"{_OUTCOME}$",
-    rf" *[\d,]+  {_CODE}\[",
-)
+_QUIET_ENDS = (_FINDING, r"  +\S", r".+:\d+: (?:Advice|Note): ", r"fault: ", _STATISTICS_ROW)
 
-# The current wording. These patterns match lines after wrapping is undone.
+# These patterns match lines after wrapping is undone.
 _CHANGE_COUNTS = (
     r"[Nn]o (?:new findings|changes) since |[\d,]+ (?:new finding|finding|existing risk|waiver|caution).* since "
     r"|[\d,]+ (?:blocking edit|code change|places? in the code).* since |[\d,]+ open questions?; "
@@ -86,7 +46,7 @@ _VERDICT = re.compile(
     r"|Failed: (?:some checks couldn't run|a system couldn't be checked|a file is invalid and|a changed file wasn't)"
 )
 """The last line of the `text` format."""
-_DATE_AND_STATUS = re.compile(rf"{_DATED}\n(?:Passed|Failed|Incomplete|Needs review|No verdict)[.:]")
+_DATE_AND_STATUS = re.compile(rf"{_DATED}\n{_STATUS}")
 """The last two lines of the other text formats."""
 _FIRST_LINE = re.compile(
     # Findings and headings
@@ -127,7 +87,7 @@ def reject_other_file(path: str, format: str) -> None:
 
 
 def is_report(text: str, format: str) -> bool:
-    """Return whether the text is an archlint report in this format, of any release.
+    """Return whether the text is an archlint report in this format.
 
     An empty text counts: some formats write nothing if there is no finding.
     """
@@ -140,24 +100,24 @@ def is_report(text: str, format: str) -> bool:
 
 def _is_text_report(text: str) -> bool:
     """Return whether the text starts and ends like a text report."""
-    return _is_current_report(text) or _is_quiet_or_earlier_report(text)
+    return _is_report_with_verdict(text) or _is_quiet_report(text)
 
 
-def _is_current_report(text: str) -> bool:
-    """Return whether the text starts and ends like this release's text report, after joining wrapped lines."""
+def _is_report_with_verdict(text: str) -> bool:
+    """Return whether the text starts and ends like a text report without `--quiet`, after joining wrapped lines."""
     lines = text.replace("\n  ", " ").split("\n")
     end = _VERDICT.match(lines[-1]) or _DATE_AND_STATUS.match("\n".join(lines[-2:]))
     return bool(end and _FIRST_LINE.match(lines[0]))
 
 
-def _is_quiet_or_earlier_report(text: str) -> bool:
-    """Return whether the text starts and ends like a `--quiet` report, or like one from an earlier release."""
-    # Check all lines after the one with the date, because somebody may have added notes.
-    *before_date, after_date = re.split(rf"{_DATED}\n", text)
-    lines = after_date.split("\n")
-    last_lines = lines if before_date else lines[-1:]
-    has_end = all(any(re.match(end, line) for end in _TEXT_ENDS) for line in last_lines)
-    return has_end and any(re.match(start, text) for start in _TEXT_STARTS)
+def _is_quiet_report(text: str) -> bool:
+    """Return whether the text starts and ends like a `--quiet` report."""
+    # A report with a date isn't quiet, so an indented last line is a note that somebody added.
+    if re.search(rf"{_DATED}\n", text):
+        return False
+    last_line = text.rpartition("\n")[2]
+    has_end = any(re.match(end, last_line) for end in _QUIET_ENDS)
+    return has_end and any(re.match(start, text) for start in _QUIET_STARTS)
 
 
 def _is_json_report(text: str) -> bool:
@@ -185,7 +145,7 @@ def _is_github_report(text: str) -> bool:
 
 
 def _is_markdown_report(text: str) -> bool:
-    end = rf"</sub>(?:\n\n\*\*{_OUTCOME}\*\*|\n\n</details>)?\Z"
+    end = r"</sub>(?:\n\n</details>)?\Z"
     return text.startswith(HEADING_START) and re.search(end, text) is not None
 
 

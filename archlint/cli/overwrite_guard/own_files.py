@@ -9,7 +9,7 @@ from contextlib import suppress
 from enum import Enum
 
 from archlint.cli.output import is_stream, show_notes, to_files
-from archlint.cli.overwrite_guard.marks import checksum, is_of_old_version, mark_of, marked
+from archlint.cli.overwrite_guard.marks import checksum, mark_of, marked
 from archlint.files.boundary import reject_link_out, root_of
 from archlint.files.discovery import READ_AT_MOST
 from archlint.files.errors import UsageError
@@ -27,7 +27,6 @@ class Author(Enum):
 
     NOBODY = "is empty"
     ARCHLINT = "is unchanged since archlint wrote it"
-    OLD_VERSION = "was written by an older archlint"
     EDITOR = "was edited after archlint wrote it"
     OTHER = "may have been written by hand"
 
@@ -136,7 +135,7 @@ class GeneratedFolder:
 
 
 def author_of(path: str, command: str, new_text: str | None = None) -> Author:
-    """Return who wrote the file: archlint, an old version of it, or a person.
+    """Return who wrote the file: archlint or a person.
 
     A file without a mark counts as unedited if it equals `new_text`.
     """
@@ -146,9 +145,7 @@ def author_of(path: str, command: str, new_text: str | None = None) -> Author:
     mark = mark_of(text)
     if new_text is not None and checksum(text) == checksum(new_text):
         return Author.ARCHLINT
-    if mark is None:
-        return Author.OLD_VERSION if is_of_old_version(text, command) else Author.OTHER
-    if mark.command != command:
+    if mark is None or mark.command != command:
         return Author.OTHER
     return Author.ARCHLINT if mark.is_intact else Author.EDITOR
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 
-from archlint.compat.plain_answers import value_and_explanation
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.places import place_of_field, route_of
 from archlint.engine.findings.priority import priority
@@ -21,7 +21,7 @@ def questions_of_plugins(asked: Iterable[Raised]) -> Iterator[Question]:
     for (code, field), (first, *others) in groups.items():
         finding = first.finding
         route = route_of(finding.at, field)
-        value, explanation = value_and_explanation(without_credentials(str(finding.remedy)) or "Set this field:")
+        value, explanation = _value_and_explanation(without_credentials(str(finding.remedy)) or "Set this field:")
         yield Question(
             file=finding.at.system.document.name,
             line=place_of_field(finding.at, field).line,
@@ -37,3 +37,11 @@ def questions_of_plugins(asked: Iterable[Raised]) -> Iterator[Question]:
             other_paths=tuple(route_of(other.finding.at, field) for other in others),
             answer_lines=(AnswerLine(route, value, explanation),),
         )
+
+
+def _value_and_explanation(remedy: str) -> tuple[str, str]:
+    """Return the value to type, which is in backticks at the start, and its explanation. Either may be empty."""
+    match = re.match(r"`(?P<value>[^`]+)`", remedy)
+    if match is None:
+        return "", remedy
+    return match["value"], "" if match[0] == remedy else remedy

@@ -17,7 +17,7 @@ from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, leaves, value_at
 from archlint.plugin import NONE, Check, Element, Finding
 from archlint.system.elements import Outside
-lazy from archlint.compat.plain_remedies import fields_with_values, is_fragment, read_fix, with_named_edits
+lazy from archlint.engine.reporting.plain_remedies import fields_with_values, is_fragment, read_fix, with_named_edits
 lazy from archlint.manifest.overrides import OverrideError, flow, parse_value
 lazy from archlint.manifest.text import writing
 

@@ -45,7 +45,6 @@ from archlint.manifest.text.problems import Place, Problem
 from archlint.plugin import Call, Check, Component, Consume, Element, Finding, Publish, Related, System
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import Workspace
-lazy from archlint.compat.plain_messages import quoted_in
 lazy from archlint.engine.configuration.settings import SettingsOf
 lazy from archlint.engine.reporting.replaced_settings import without_replaced_settings
 lazy from archlint.engine.running.file_checks import FilePlace, FileSubject
@@ -369,7 +368,7 @@ def _with_file_details(reported: ReportedFinding, finding: FileFinding, check: C
     """Return the reported finding with a file finding's related places, quotes, precautions and `is_removed`."""
     quoted = finding.quoted
     if not quoted and not has_built_in_fixes(check):
-        quoted = quoted_in(finding.message)
+        quoted = _quoted_in(finding.message)
     if isinstance(finding, CautionedFinding):
         first, *others = reported.alternatives
         first = replace(first, snippet=finding.snippet, is_revert=finding.is_fixed_by_revert)
@@ -491,3 +490,9 @@ class _LazyRoutes(Sequence[str]):
 
     def __len__(self) -> int:
         return len(self._elements)
+
+
+def _quoted_in(message: str) -> tuple[str, ...]:
+    """Return what a plugin's message may quote from deployment files: texts in backticks, and addresses with dots."""
+    matches = re.findall(r"`([^`]+)`|(?<![\w-])([\w-]+(?:\.[\w-]+)+)", message)
+    return tuple(quoted or dotted for quoted, dotted in matches)

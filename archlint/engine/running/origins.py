@@ -7,6 +7,7 @@ field at a time.
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, cached_property
@@ -23,7 +24,6 @@ from archlint.manifest.origins import ValueOrigin, imported_origin, origins_of
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at
 from archlint.plugin import ERROR, INFO, WARNING, Element, Evaluation, Finding, Related, Trait
-lazy from archlint.compat.plain_assumptions import mentions_field, names_default
 lazy from archlint.system.elements import Component, System
 
 Identity = tuple[str, str, str]
@@ -233,7 +233,8 @@ def _assumes_default(raised: Raised) -> bool:
         return True
     if is_built_in(raised.check):
         return False
-    return names_default(raised.finding)
+    # In a plugin or a rule, this prefix stands for the trait.
+    return raised.finding.assumes.startswith("the default")
 
 
 def _lower_if_estimate_meets_default(raised: Raised, assumed: list[_ValueWithOrigin]) -> Raised:
@@ -268,7 +269,7 @@ def _decisive_values(
     nearest = next(filter(None, by_distance), [])
     if not is_built_in(raised.check):
         # A plugin's check isn't rerun for each value. Use the fields that its finding mentions.
-        return _nearest_matches(by_distance, lambda origin: mentions_field(raised.finding, origin.path)) or nearest
+        return _nearest_matches(by_distance, lambda origin: _mentions_field(raised.finding, origin.path)) or nearest
     # Values are removed group by group. With a single group, a rerun would show nothing new.
     if len({_group_of(origin) for values in by_distance for _, origin in values}) == 1:
         return nearest
@@ -406,3 +407,9 @@ def _describe_assumptions(assumed: list[_ValueWithOrigin], finding: Finding) -> 
     if len(assumed) > _MAX_NAMED_VALUES:
         phrases.append(f"{len(assumed) - _MAX_NAMED_VALUES} more")
     return listed(phrases)
+
+
+def _mentions_field(finding: Finding, path: Path) -> bool:
+    """Return whether the formula or message has the last word of the field: "surge" for `deploy.max_surge`."""
+    words = re.findall(r"[a-z0-9]+", f"{finding.formula} {finding.message}")
+    return str(path[-1]).rpartition("_")[2] in words

@@ -226,7 +226,7 @@ class _CheckRunner:
 
 def _fresh_analyses(analyses: Analyses) -> Analyses:
     """Return analyses of the same systems in which nothing is computed yet."""
-    return type(analyses)(analyses.systems, analyses.knowledge, analyses.today, analyses.drafted)
+    return type(analyses)(analyses.systems, analyses.knowledge, analyses.today)
 
 
 def _evaluations(systems: Iterable[System], outcomes: Outcomes) -> list[Evaluation]:

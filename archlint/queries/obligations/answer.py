@@ -10,8 +10,6 @@ from archlint.common.records import dataclass
 from archlint.engine.findings.places import locate
 from archlint.queries.obligations.model import Obligation, State
 
-ORDER = {state: position for position, state in enumerate(State)}
-
 
 @dataclass(frozen=True, slots=True)
 class ObligationRow:

@@ -28,7 +28,7 @@ from archlint.plugin import (
 REMOVED = ">=4.0"
 """The versions without mirrored queues. They ignore the parts of a policy that ask for mirrors."""
 
-MIRROR, MIRRORS = "ha-mode", "ha-params"
+MIRROR = "ha-mode"
 TYPE, ARGUMENT = "queue-type", "x-queue-type"
 """A queue's type, as a setting and as the argument of its declaration."""
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from archlint.analysis.analyses import Analyses
 from archlint.plugin import (
     WARNING,
+    Analyses,
     Evidence,
     Extension,
     Finding,
@@ -20,7 +20,7 @@ from archlint.plugin import (
     show,
 )
 
-api_version = "1.0"
+api_version = "1.5"
 
 COST = Extension(
     "x-cost",

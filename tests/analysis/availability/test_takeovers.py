@@ -42,7 +42,7 @@ def test_one_failover_and_those_of_a_year_are_held_against_their_budgets() -> No
 def test_the_longest_time_that_is_borne_spends_all(
     promise: float, rate: float, share: float, window: float | None
 ) -> None:
-    longest = takeover(1.0, rate, promise, window, share).bearable
+    longest = takeover(1.0, rate, promise, window, share).allowed
     assume(math.isfinite(longest))
     assert exposure(longest, rate, promise, window, share) == pytest.approx(1.0)
 

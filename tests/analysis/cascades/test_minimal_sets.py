@@ -20,7 +20,8 @@ from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
-from archlint.queries.impact import entries, impact, ranking
+from archlint.queries.impact import impact
+from archlint.queries.ranking import entries, ranking
 from archlint.system.elements import Component, Flow, Service
 from archlint.system.workspace import link
 

@@ -18,7 +18,7 @@ from archlint.analysis.formulas.requirements import Group, all_of
 from archlint.analysis.formulas.structure import StructureFunction
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
-from archlint.queries.impact import ranking
+from archlint.queries.ranking import ranking
 from archlint.queries.slo import objectives
 from archlint.system.workspace import link
 

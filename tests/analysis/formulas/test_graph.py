@@ -17,7 +17,6 @@ from archlint.analysis.formulas.graph import (
     strongly_connected_components,
     topological_order,
 )
-from archlint.compat.dominators import immediate_dominators
 
 NODES = st.integers(0, 11)
 GRAPHS = st.builds(Graph, st.lists(NODES), st.lists(st.tuples(NODES, NODES), max_size=40))
@@ -56,7 +55,6 @@ def test_a_subgraph_leaves_the_graph_alone() -> None:
     without_direct = graph.subgraph(keep_edge=lambda source, target: (source, target) != ("a", "c"))
     assert list(without_b.edges()) == [("a", "c")]
     assert list(without_direct.edges()) == [("a", "b"), ("b", "c")]
-    assert list(graph.reversed().edges()) == [("b", "a"), ("c", "a"), ("c", "b")]
     assert len(list(graph.edges())) == 3
 
 
@@ -89,13 +87,6 @@ def test_the_message_gets_the_shortest_cycle() -> None:
     graph = Graph(edges=[("a", "b"), ("b", "c"), ("c", "a"), ("c", "d"), ("d", "c")])
     (component,) = cyclic_components(graph)
     assert shortest_cycle(graph, component) == ["c", "d"]
-
-
-def test_a_branch_does_not_dominate_what_another_branch_reaches() -> None:
-    graph = Graph(edges=[("edge", "a"), ("edge", "b"), ("a", "db"), ("b", "db"), ("db", "disk"), ("x", "db")])
-    tree = immediate_dominators(graph, "edge")
-    assert tree == {"edge": None, "a": "edge", "b": "edge", "db": "edge", "disk": "db"}
-    assert path_in(tree, "disk") == ["edge", "db", "disk"]
 
 
 @given(GRAPHS, st.lists(NODES, max_size=3))
@@ -140,29 +131,12 @@ def test_the_cycle_of_a_component_is_as_short_as_its_girth(graph: Graph[int]) ->
         assert len(cycle) == min(map(len, nx.simple_cycles(inside)))
 
 
-@given(GRAPHS, NODES)
-def test_dominators_agree_with_networkx(graph: Graph[int], entry: int) -> None:
-    graph.add_node(entry)
-    expected = nx.immediate_dominators(in_networkx(graph), entry)
-    assert immediate_dominators(graph, entry) == {**expected, entry: None}
-
-
-@given(GRAPHS, NODES, NODES)
-def test_removing_a_dominator_cuts_the_node_off(graph: Graph[int], entry: int, lost: int) -> None:
-    graph.add_node(entry)
-    tree = immediate_dominators(graph, entry)
-    kept = graph.subgraph(lambda node: node != lost)
-    still = reachable(kept, [entry] if entry != lost else [])
-    assert {node for node in tree if lost in path_in(tree, node)} == tree.keys() - still.keys()
-
-
 @pytest.mark.tier("ci")
 def test_long_chains_need_no_recursion() -> None:
     graph = chain(LONG)
     assert len(path_in(reachable(graph, [0]), LONG - 1)) == LONG
     assert topological_order(graph) == list(range(LONG))
     assert strongly_connected_components(graph)[0] == [LONG - 1]
-    assert path_in(immediate_dominators(graph, 0), LONG - 1) == list(range(LONG))
 
 
 @pytest.mark.tier("ci")
@@ -172,14 +146,3 @@ def test_long_rings_are_searched_in_linear_time() -> None:
     (component,) = cyclic_components(graph)
     assert len(component) > CYCLE_STARTS
     assert shortest_cycle(graph, component) == component
-
-
-@pytest.mark.tier("ci")
-def test_dominators_of_a_long_ladder_stay_near_linear() -> None:
-    rungs = LONG // 4
-    down = chain(rungs)
-    up = [(rungs + i + 1, rungs + i) for i in range(rungs - 1)]
-    graph = Graph(edges=[*down.edges(), *up, *((i, rungs + i) for i in range(rungs))])
-    tree = immediate_dominators(graph, 0)
-    assert tree[rungs - 1] == rungs - 2
-    assert tree[rungs] == 0

@@ -13,7 +13,6 @@ from archlint.analysis.formulas.quorums import (
     members_for_byzantine,
     quorums_overlap,
 )
-from archlint.compat.formulas import writes_overlap
 
 # etcd FAQ, "failure tolerance": size, majority, tolerance. RabbitMQ's quorum queues have the same.
 ETCD = [(1, 1, 0), (2, 2, 0), (3, 2, 1), (4, 3, 1), (5, 3, 2), (6, 4, 2), (7, 4, 3), (8, 5, 3), (9, 5, 4)]
@@ -34,7 +33,6 @@ def test_quorums_overlap_exactly_where_every_two_sets_do(n: int) -> None:
         for read in range(1, n + 1):
             meet = all(set(w) & set(r) for w in combinations(range(n), write) for r in combinations(range(n), read))
             assert quorums_overlap(n, write, read) == meet
-            assert quorums_overlap(n, write, write) == writes_overlap(n, write)
 
 
 def test_members_for_byzantine_and_faults_are_inverse() -> None:

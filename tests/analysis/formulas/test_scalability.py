@@ -48,7 +48,6 @@ def test_edges_give_finite_answers(law: Usl, peak: float | None, capacity: float
     assert law.peak == pytest.approx(peak)
     assert law.capacity(100_000) == pytest.approx(capacity)
     assert law.capacity(1) == 1
-    assert law.gain(1) == pytest.approx(1 - law.alpha - law.beta)
 
 
 def test_nothing_serial_is_bounded_by_nothing() -> None:
@@ -68,7 +67,6 @@ def test_what_is_no_share_is_refused(wrong: float) -> None:
 @given(LAWS, COUNTS)
 def test_capacity_is_finite_and_never_more_than_linear(law: Usl, n: int) -> None:
     assert 0 < law.capacity(n) <= n * (1 + 1e-9)
-    assert law.efficiency(n) <= 1 + 1e-9
 
 
 @given(SHARES, COUNTS)
@@ -83,13 +81,6 @@ def test_the_peak_is_the_largest_of_all_sizes(law: Usl) -> None:
     around = range(max(1, best - 3), best + 4)
     assert max(law.capacity(n) for n in around) == pytest.approx(law.capacity(best))
     assert law.capacity(best) >= max(law.capacity(n) for n in (1, 2, 10, 100, 1000))
-
-
-@given(LAWS, st.floats(1, 1e5))
-def test_the_gain_is_the_slope(law: Usl, n: float) -> None:
-    step = n * 1e-6
-    slope = (law.capacity(n + 2 * step) - law.capacity(n)) / (2 * step)
-    assert law.gain(n + step) == pytest.approx(slope, abs=1e-6, rel=1e-3)
 
 
 @settings(deadline=None)

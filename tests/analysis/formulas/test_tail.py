@@ -12,7 +12,6 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from archlint.analysis.formulas.tail import LatencyTerm, Quantiles, leaf_quantile, share_quantile, slow_share
-from archlint.compat.formulas import reduction, sum_bounds
 
 RUNS = 40_000
 SHARES = st.floats(0.0, 1.0)
@@ -22,11 +21,6 @@ def test_of_a_hundred_leaves_sixty_three_percent_of_requests_meet_a_slow_one() -
     """Dean and Barroso, "The Tail at Scale", 2013, print 63%."""
     assert slow_share(0.01, 100) == pytest.approx(0.634, abs=5e-5)
     assert round(slow_share(0.01, 100), 2) == 0.63
-
-
-def test_hedging_cut_a_bigtable_read_by_ninety_six_percent() -> None:
-    """1,800 ms to 74 ms with 2% more requests, measured (the same paper)."""
-    assert reduction(1800.0, 74.0) == pytest.approx(0.958889, abs=1e-6)
 
 
 @pytest.mark.parametrize(("q", "leaves", "expected"), [(0.99, 100, 0.9998995), (0.5, 2, 0.7071068), (0.99, 1, 0.99)])
@@ -89,49 +83,10 @@ def test_a_fan_out_lies_between_its_bounds(name: str, leaves: int, q: float) -> 
     assert slowest <= part.latency.most(leaf_quantile(q, leaves)) * 1.1
 
 
-@pytest.mark.tier("ci")
-@pytest.mark.parametrize("dependence", ["independent", "together", "opposed"])
-@pytest.mark.parametrize("q", [0.9, 0.99])
-def test_a_sum_lies_between_its_bounds_whatever_depends_on_what(dependence: str, q: float) -> None:
-    """Three parts by inverse transform of uniforms that are independent, the same, or opposed to each other."""
-    rng = random.Random(7)
-    parts = [measured(DISTRIBUTIONS[name], 8 + i) for i, name in enumerate(("exponential", "lognormal", "pareto"))]
-    inverses: list[Callable[[float], float]] = [
-        lambda u: -math.log1p(-u) / 10.0,
-        lambda u: math.exp(-3.0 + _normal_quantile(u)),
-        lambda u: 0.01 * (1 - u) ** (-1 / 1.5),
-    ]
-    sums = []
-    for _ in range(RUNS):
-        u = [rng.random() for _ in range(3)]
-        if dependence == "together":
-            u = [u[0]] * 3
-        elif dependence == "opposed":
-            u = [u[0], 1 - u[0], u[2]]
-        sums.append(math.fsum(inverse(x) for inverse, x in zip(inverses, u, strict=True)))
-    bounds = sum_bounds([[LatencyTerm(latency)] for latency in parts], q)
-    assert bounds.low * 0.95 <= quantile(sums, q) <= bounds.high * 1.05
-
-
 def _normal_quantile(u: float) -> float:
     from statistics import NormalDist
 
     return NormalDist().inv_cdf(min(max(u, 1e-12), 1 - 1e-12))
-
-
-def test_percentiles_are_never_added() -> None:
-    """Two parts of p99 100 ms: the p99 of the sum is neither the larger nor the sum, but between bounds."""
-    part = LatencyTerm(Quantiles(((0.99, 0.1), (0.999, 0.3))))
-    bounds = sum_bounds([[part], [part]], 0.99)
-    assert (bounds.low, bounds.high) == (0.1, 0.6)
-    assert bounds.tail == pytest.approx(0.005)
-
-
-def test_side_by_side_the_longest_counts_and_in_a_row_the_sum() -> None:
-    quick = LatencyTerm(Quantiles(((0.999, 0.1),)))
-    slow = LatencyTerm(Quantiles(((0.999, 0.3),)))
-    assert sum_bounds([[quick, slow]], 0.99).high == pytest.approx(0.3)
-    assert sum_bounds([[quick], [slow]], 0.99).high == pytest.approx(0.4)
 
 
 def test_what_is_not_stated_bounds_nothing() -> None:
@@ -160,21 +115,6 @@ def test_bounds_rise_with_the_quantile(points: list[tuple[float, float]], one: f
     low, high = sorted((one, other))
     assert latency.least(low) <= latency.least(high)
     assert latency.most(low) <= latency.most(high)
-
-
-@given(st.lists(st.floats(0, 10), min_size=4, max_size=4), st.integers(1, 4), st.floats(0.5, 0.99))
-def test_the_bounds_of_a_sum_hold_each_other(values: list[float], parts: int, q: float) -> None:
-    latency = Quantiles(tuple(zip((0.5, 0.9, 0.99, 0.9999), sorted(values), strict=True)))
-    bounds = sum_bounds([[LatencyTerm(latency)]] * parts, q)
-    assert bounds.low <= bounds.high
-
-
-@given(st.floats(1e-3, 1e3))
-def test_a_change_of_unit_changes_nothing_else(factor: float) -> None:
-    points = ((0.5, 0.2), (0.99, 1.5), (0.999, 4.0))
-    scaled = Quantiles(tuple((q, value * factor) for q, value in points))
-    plain, other = (sum_bounds([[LatencyTerm(latency)]] * 3, 0.99) for latency in (Quantiles(points), scaled))
-    assert (other.low, other.high) == pytest.approx((plain.low * factor, plain.high * factor))
 
 
 def test_a_hedged_call_is_late_only_if_both_requests_are() -> None:

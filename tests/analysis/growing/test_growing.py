@@ -13,8 +13,6 @@ from archlint.analysis.formulas.onset import crossing, onset
 from archlint.analysis.formulas.polyline import Polyline
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.common.records import replace
-from archlint.compat.supplies import supplies
-from archlint.compat.unused import too_few_from
 from archlint.engine.loading import load_workspace
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request, settings_finder
@@ -159,14 +157,3 @@ def test_fixtures_grow_as_with_scale_load(folder):
     assert files
     for file in files:
         assert_same(file.read_text(), (0.37, 9.1))
-
-
-def test_the_forecasts_for_load_in_proportion():
-    """Two replicas run up to 160/s: their 14 connections are enough for 140/s, and one of them for 100/s."""
-    scales = "replicas: {min: 2, max: 8}, zones: [a, b], autoscaling: {target: 80%}, capacity: {per_replica: 100/s}"
-    web = f"{scales}, load: {{peak: 50/s}}, calls: [{{to: x, pool: {{size: 7, hold: 100ms}}}}]"
-    ((real, _, _),) = both_ways(f"{HEAD}services: {{web: {{{web}}}, x: {{}}}}", [1])
-    service = real.systems["s"].services["web"]
-    (pool,) = supplies(service, real.load, real.latencies)
-    assert pool.gives_at(without_a_zone=False) == pytest.approx(2.8)
-    assert too_few_from(service, 50, 100).offered == pytest.approx(100, rel=1e-5)

@@ -28,17 +28,6 @@ from archlint.analysis.formulas.skew import (
 from archlint.analysis.formulas.tail import LatencyTerm, Quantiles, leaf_quantile, share_quantile, slow_share
 from archlint.analysis.load.overload.amplification import tries_under_failure, tries_within
 from archlint.analysis.timing.retry_policy import longest_duration, longest_waits
-from archlint.compat.finite_queue import MMcK
-from archlint.compat.formulas import (
-    arrival_rate_for_wait,
-    from_mean_times,
-    mg1_mean_wait,
-    offered_load_for_blocking,
-    reduction,
-    servers_for_blocking,
-    servers_for_wait,
-    sum_bounds,
-)
 from tests.support.counting import counted_calls
 
 SERVERS = (1, 2, 1000, 100_000, 10**9)
@@ -56,51 +45,10 @@ def test_queues_of_any_size_at_any_load(servers: int, utilisation: float) -> Non
     """Waits are endless exactly where the load reaches the servers."""
     queue = MMc(utilisation * servers / 0.05, 0.05, servers)
     stable = queue.offered_load < servers
-    figures = (queue.mean_wait, queue.mean_response, queue.mean_queue, queue.mean_in_system)
-    assert [math.isfinite(figure) for figure in figures] == [stable] * 4
-    assert math.isfinite(queue.response_quantile(0.999)) == math.isfinite(queue.wait_quantile(0.999)) == stable
-    shares = (queue.wait_probability, queue.empty_probability, queue.wait_exceeds(0.1), queue.response_exceeds(0.1))
-    assert all(map(is_share, shares))
+    assert math.isfinite(queue.wait_quantile(0.999)) == stable
+    assert is_share(queue.wait_probability)
     assert is_share(erlang_b(servers, queue.offered_load))
     assert is_share(erlang_c(servers, queue.offered_load))
-
-
-@pytest.mark.parametrize("variation", [0.0, 1.0, 1e6])
-@pytest.mark.parametrize("rate", [0.0, 10.0, 19.999999, 20.0, 1e9])
-def test_one_server_with_any_service(rate: float, variation: float) -> None:
-    wait = mg1_mean_wait(rate, 0.05, variation)
-    assert math.isfinite(wait) == (rate < 20.0)
-    assert wait >= 0
-
-
-@pytest.mark.parametrize("room", [0, 1, 10**6, 10**15])
-@pytest.mark.parametrize("servers", SERVERS[:4])
-@pytest.mark.parametrize("utilisation", [0.0, 0.5, 1 - 1e-9, 1.0, 1 + 1e-9, 1e6])
-def test_finite_queues_of_any_room(servers: int, room: int, utilisation: float) -> None:
-    queue = MMcK(utilisation * servers, 1.0, servers, servers + room)
-    assert is_share(queue.refused)
-    assert 0 <= queue.mean_queue <= room
-    assert 0 <= queue.throughput <= queue.arrival_rate
-    assert math.isfinite(queue.mean_wait)
-
-
-def test_at_full_load_a_finite_queue_is_half_full() -> None:
-    """One server, rho = 1: all room + 1 states are equally likely."""
-    queue = MMcK(1.0, 1.0, 1, 10**12)
-    assert queue.refused == pytest.approx(1e-12)
-    assert queue.mean_queue == pytest.approx(5e11)
-
-
-@pytest.mark.parametrize("servers", SERVERS[:4])
-def test_what_is_found_for_a_blocking_or_a_wait_is_a_number(servers: int) -> None:
-    assert offered_load_for_blocking(servers, 0.0) == 0.0
-    for blocking in (1e-12, 0.5, 1 - 1e-9):
-        assert 0 < offered_load_for_blocking(servers, blocking) < math.inf
-    for wait, q in itertools.product((0.0, 1.0, 1e9), (0.01, 0.5, 1 - 1e-9)):
-        assert 0 <= arrival_rate_for_wait(servers, 0.05, wait, q) <= servers / 0.05
-    assert servers_for_blocking(float(servers), 1.0) == 0
-    assert servers_for_wait(0.0, 0.05, 0.0, 0.99) == 1
-    assert servers_for_wait(servers / 0.05, 0.05, 1e-9, 0.99) > servers
 
 
 @pytest.mark.tier("ci")
@@ -142,10 +90,7 @@ def test_a_fan_out_of_a_million() -> None:
     assert slow_share(1e-6, 10**6) == pytest.approx(1 - math.exp(-1), rel=1e-5)
     assert leaf_quantile(0.99, 10**6) == pytest.approx(1 - 1.005e-8, abs=1e-11)
     part = LatencyTerm(Quantiles(((0.99, 0.1), (0.999, 1.0)), longest=5.0), count=10**6, parallel=10**6)
-    bounds = sum_bounds([[part]], 0.99)
-    assert (bounds.low, bounds.high) == (1.0, 5.0)
-    assert sum_bounds([], 0.99).high == 0.0
-    assert reduction(0.0, 0.0) == 0.0
+    assert part.least(0.99) == 1.0
 
 
 @pytest.mark.parametrize("members", [0, 1, 2, 100_000, 10**15])
@@ -194,10 +139,6 @@ def test_many_copies_agree_with_exact_fractions(copies: int, availability: float
         assert 1 - found == pytest.approx((total - above[needed]) / total, rel=1e-10, abs=2e-16)
 
 
-def test_mean_times_of_nothing() -> None:
-    assert [from_mean_times(*times) for times in ((0, 0), (5, 0), (0, 5), (1e308, 1e308))] == [1.0, 1.0, 0.0, 0.5]
-
-
 @pytest.mark.parametrize("backoff", ["none", "fixed", "linear", "exponential"])
 @pytest.mark.parametrize("jitter", [None, "full", "decorrelated"])
 @pytest.mark.parametrize("attempts", [1.0, 2.0, 1e9, math.inf])
@@ -227,8 +168,6 @@ def test_the_scalability_of_any_number_of_instances(alpha: float, beta: float) -
     law = Usl(alpha, beta)
     for instances in (1, 2, 100_000, 10**15):
         assert 0 <= law.capacity(instances) <= instances
-        assert math.isfinite(law.gain(instances))
-        assert is_share(law.efficiency(instances))
         assert 1 <= law.most(instances) <= instances
     assert law.peak is None or 1 <= law.peak <= MOST
     assert law.instances_for(0.0) == 1

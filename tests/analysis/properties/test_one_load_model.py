@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
-OWNERS = (ROOT / "archlint/analysis/usage", ROOT / "archlint/compat")
+OWNER = ROOT / "archlint/analysis/usage"
 GUARDED = {"group_of", "group_without", "share_of_busiest", "rate_with_hot_key", "fullest_zone", "lost_instances"}
 SCENARIO = {"with_defaults", "assumed_load", "cascade"}
 MAY_CHOOSE_A_SCENARIO = {
@@ -50,7 +50,7 @@ def test_each_way_to_use_a_guarded_function_is_found(source, expected):
 
 def test_no_other_module_repeats_the_arithmetic():
     files = {file.resolve() for package in ("archlint", "checks") for file in (ROOT / package).rglob("*.py")}
-    sources = {file: file.read_text("utf-8") for file in files if not any(map(file.is_relative_to, OWNERS))}
+    sources = {file: file.read_text("utf-8") for file in files if not file.is_relative_to(OWNER)}
     suspects = {file: source for file, source in sources.items() if any(name in source for name in GUARDED)}
     assert suspects
     assert {file: names for file, source in suspects.items() if (names := guarded_names_in(source))} == {}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import bisect
 import itertools
 import math
 from collections.abc import Callable, Iterable, Mapping
@@ -30,18 +31,10 @@ from archlint.analysis.load.overload.amplification import Amplification
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.timing.retries import Retries
 from archlint.analysis.timing.retry_policy import longest_waits
-from archlint.compat.formulas import (
-    downtime,
-    from_mean_times,
-    mg1_mean_wait,
-    offered_load_for_blocking,
-    reduction,
-    servers_for_blocking,
-    servers_for_wait,
-)
 from archlint.manifest.loading import load
 from archlint.manifest.models.common import SloSpec
 from archlint.system.workspace import link
+from tests.support.queueing import mean_wait, wait_exceeds
 
 ROWS = yaml.safe_load((Path(__file__).parent / "published_figures.yaml").read_text(encoding="utf-8"))
 Inputs = Mapping[str, Any]
@@ -51,13 +44,14 @@ UNITS = {"d": DAY, "h": 3600.0, "min": 60.0, "s": 1.0}
 
 def queue(given: Inputs) -> dict[str, float]:
     found = MMc(given["lam"], 1 / given["mu"], given["servers"])
+    wait = mean_wait(found)
+    response = wait + found.service_time
     return {
         "rho": found.utilisation,
-        "P0": found.empty_probability,
-        "Lq": found.mean_queue,
-        "L": found.mean_in_system,
-        "Wq": found.mean_wait,
-        "W": found.mean_response,
+        "Lq": littles_concurrency(found.arrival_rate, wait),
+        "L": littles_concurrency(found.arrival_rate, response),
+        "Wq": wait,
+        "W": response,
     }
 
 
@@ -65,15 +59,26 @@ def call_centre(given: Inputs) -> dict[str, float]:
     found = MMc(given["calls"] / given["interval"], given["aht"], given["servers"])
     return {
         "P_wait": found.wait_probability,
-        "service_level": 1 - found.wait_exceeds(given["target"]),
+        "service_level": 1 - wait_exceeds(found, given["target"]),
         "occupancy": found.utilisation,
-        "asa": found.mean_wait,
+        "asa": mean_wait(found),
     }
 
 
 def agents(given: Inputs) -> dict[str, float]:
     rate = given["calls"] / given["interval"]
-    return {"servers": servers_for_wait(rate, given["aht"], given["target"], given["service_level"])}
+    queues = (MMc(rate, given["aht"], servers) for servers in itertools.count(1))
+    enough = (queue for queue in queues if queue.wait_quantile(given["service_level"]) <= given["target"])
+    return {"servers": next(enough).servers}
+
+
+def servers_for_blocking(offered_load: float, blocking: float) -> int:
+    return next(servers for servers in itertools.count() if erlang_b(servers, offered_load) <= blocking)
+
+
+def offered_load_for_blocking(servers: int, blocking: float) -> float:
+    steps = range(10**9)
+    return bisect.bisect(steps, blocking, key=lambda millionths: erlang_b(servers, millionths / 1e6)) / 1e6
 
 
 def uplift(given: Inputs) -> dict[str, float]:
@@ -109,8 +114,8 @@ def fitted(given: Inputs) -> dict[str, Any]:
         "gamma": found.rate_of_one,
         "limit": found.rate_of_one / found.law.alpha,
         "peak_load_floor": peak,
-        "peak_throughput_at_floor": found.rate(peak),
-        "fitted": [found.rate(n) for n in sizes],
+        "peak_throughput_at_floor": found.rate_of_one * found.law.capacity(peak),
+        "fitted": [found.rate_of_one * found.law.capacity(n) for n in sizes],
         "efficiency": [x / n / found.rate_of_one for n, x in zip(sizes, rates, strict=True)],
     }
 
@@ -123,6 +128,10 @@ def predicted(given: Inputs) -> dict[str, Any]:
 def held(given: Inputs) -> float:
     """R(N) = N / X(N)."""
     return float(given["n"] / (given["gamma"] * Usl(given["alpha"], given["beta"]).capacity(given["n"])))
+
+
+def downtime(availability: float, period: float) -> float:
+    return Budget.of(SloSpec.model_construct(availability=availability, window=period)).in_window
 
 
 def down(given: Inputs) -> float:
@@ -295,7 +304,6 @@ def network(given: Inputs) -> float:
 
 MODELS: dict[str, Callable[[Inputs], Any]] = {
     "queue.mmc": queue,
-    "queue.mg1": lambda given: {"Wq": mg1_mean_wait(given["lam"], given["service"], given["scv"])},
     "queue.erlang_c": call_centre,
     "queue.erlang_c_agents": agents,
     "queue.uplift": uplift,
@@ -310,13 +318,11 @@ MODELS: dict[str, Callable[[Inputs], Any]] = {
     "usl.latency": held,
     "availability.downtime": down,
     "availability.structure": composed,
-    "availability.mtbf": lambda given: from_mean_times(given["mtbf"], given["mttr"]),
     "availability.requests": failed_requests,
     "availability.extra_nine": extra_nine,
     "slo.error_budget": error_budget,
     "slo.burn": burnt,
     "tail.fanout": lambda given: slow_share(given["p_slow"], given["fanout"]),
-    "tail.reduction": lambda given: reduction(**given),
     "retry.amplification": retried,
     "fault_tree": fault_tree,
     "fault_tree.ccf3": common_causes,

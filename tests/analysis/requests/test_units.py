@@ -25,7 +25,6 @@ READERS = {
     "archlint/analysis/load/rates/pace.py": "a publish that names its work needs no `share`, whatever the names are",
     "archlint/prometheus/calls.py": "chooses the series to measure by the names as they are written",
     "archlint/prometheus/routes.py": "chooses the series to measure by the names as they are written",
-    "archlint/compat/sends.py": "keeps released members",
 }
 """The only modules that read the fields behind `in`. All others ask `requests.units`. This list may only shrink."""
 

@@ -13,7 +13,7 @@ from archlint.analysis.timing import critical_path
 from archlint.analysis.timing.latency import Latencies
 from archlint.analysis.timing.retries import Retries
 from archlint.analysis.timing.slow_targets import time_held
-from archlint.analysis.values import Known, Unknown
+from archlint.analysis.values import Known
 from archlint.manifest.loading import load
 from archlint.system.elements import Flow, Service, System
 from archlint.system.workspace import link
@@ -120,7 +120,7 @@ def test_circles_and_unknown_ends_leave_the_sum_open() -> None:
     path = latencies.path(flow)
     assert path is not None
     assert path.bounds(0.99).high == math.inf
-    assert {component.name for component in path.open_ends} >= {"a"}
+    assert path.has_open_ends
 
 
 def test_the_sum_of_simulated_calls_lies_in_the_interval() -> None:
@@ -174,26 +174,6 @@ def test_how_long_a_slow_target_holds_its_caller(call: dict[str, Any], expected:
 def web(calls: list[dict[str, Any]]) -> tuple[Latencies, Service]:
     system = system_of(services={"web": {"calls": calls}, "a": {"latency": {"mean": "10ms"}}, "b": {}})
     return latencies_of(system), system.services["web"]
-
-
-def test_one_slow_dependency_holds_a_request_for_the_longest_of_its_calls() -> None:
-    latencies, service = web([{"to": "a", "timeout": "1s"}, {"to": "b", "timeout": "3s"}])
-    assert latencies.worst_of(service) == Known(3.0, "derived")
-    latencies, service = web([{"to": "a", "timeout": "1s"}, {"to": "b"}])
-    assert isinstance(latencies.worst_of(service), Unknown)
-
-
-def test_means_add() -> None:
-    calls: list[dict[str, Any]] = [
-        {"to": "a", "timeout": "1s", "per_request": 3},
-        {"to": "a", "timeout": "1s", "share": "50%"},
-    ]
-    latencies, service = web(calls)
-    found = latencies.mean_of(service)
-    assert isinstance(found, Known)
-    assert found.value == pytest.approx(0.035)
-    latencies, service = web([{"to": "b", "timeout": "1s"}])
-    assert latencies.mean_of(service) == Unknown("services.*.latency.mean")
 
 
 def test_an_operation_has_its_own_latency() -> None:

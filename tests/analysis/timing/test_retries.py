@@ -199,7 +199,7 @@ def test_nobody_waits_for_the_work_of_a_message() -> None:
         services={"mailer": {"consumes": [{"from": "events/orders"}], "calls": [{"to": "post"}]}, "post": {}},
         brokers={"events": {"topics": {"orders": {}}}},
     )
-    assert retries_of(system).patience(system.components["mailer"]) == Known(math.inf, "derived")
+    assert retries_of(system).caller_deadline(system.components["mailer"]) == Known(math.inf, "derived")
 
 
 KEY = {"key": "payment-id"}

@@ -152,9 +152,9 @@ def test_a_block_has_a_proper_name(name: str) -> None:
 @pytest.mark.parametrize(
     ("wanted", "message"),
     [
-        ("2.0", "`acme_one` requires plugin API 2.0, but this archlint provides 1.4"),
-        ("1.7", "`acme_one` requires plugin API 1.7, but this archlint provides 1.4"),
-        ("new", "expected a plugin API version such as 1.4, got `new`"),
+        ("2.0", "`acme_one` requires plugin API 2.0, but this archlint provides 1.5"),
+        ("1.7", "`acme_one` requires plugin API 1.7, but this archlint provides 1.5"),
+        ("new", "expected a plugin API version such as 1.5, got `new`"),
     ],
 )
 def test_a_plug_in_for_another_api_is_refused(site: Site, wanted: str, message: str) -> None:

@@ -9,12 +9,12 @@ import pytest
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.cascades.cascade import Loss
 from archlint.analysis.formulas.windows import Failing, chance_kept
-from archlint.compat.formulas import of_average
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.queries.graph import Line, graph
 from archlint.queries.headroom import headroom
-from archlint.queries.impact import impact, ranking
+from archlint.queries.impact import impact
+from archlint.queries.ranking import ranking
 from archlint.queries.slo import objectives
 from archlint.report.analysis.impact_effects import effect
 
@@ -121,7 +121,7 @@ def test_an_unknown_part_may_break_every_window():
 
 def test_many_short_failures():
     """They use their mean: here half of the budget, which leaves to the others the 43.2 minutes of the 69%."""
-    assert of_average(0.99, 20, MONTH, 0.98) == pytest.approx(1)
+    assert chance_kept([Failing(0.01 / 20, 20)], MONTH, 0.02 * MONTH) == pytest.approx(1)
     kinds = [Failing(1e-3, 1), Failing(1e-3 / 3600, 3600)]
     assert chance_kept(kinds, MONTH, 2e-3 * MONTH) == pytest.approx(0.688, abs=2e-3)
 

@@ -1,4 +1,4 @@
-"""Guesses the edits of a remedy that a plug-in or a rule gives as plain text, so that its values are tried too.
+"""Guesses the edits of a remedy that a plugin or a rule gives as plain text, so that its values are tried too.
 
 A remedy is a list of alternatives, joined by "or". A value counts in four forms:
 
@@ -58,11 +58,6 @@ def fields_with_values(text: str) -> tuple[str, ...]:
 def is_fragment(alternative: Alternative, fix: Fix) -> bool:
     """Return whether the alternative's sentence continues in the next one."""
     return alternative is not fix.alternatives[-1] and not alternative.text.endswith(".")
-
-
-def quoted_keys(remedy: str) -> list[str]:
-    """Return the words in backticks, which may be keys of a deployment file."""
-    return re.findall(r"`([\w.-]+)`", remedy)
 
 
 def _edit(element: Element, field: str, value: str) -> FieldEdit:
