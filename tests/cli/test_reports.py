@@ -133,8 +133,12 @@ def test_a_configured_report_replaces_that_of_the_last_run(
 
 
 @pytest.mark.parametrize("old", sorted(OLD_REPORTS.iterdir()), ids=lambda path: path.name)
-def test_reports_of_earlier_releases_are_known(old: Path) -> None:
+def test_recorded_reports_are_known(old: Path) -> None:
     assert is_report(old.read_text(encoding="utf-8"), old.name.split(".")[0])
+
+
+def test_a_quiet_report_of_a_change_is_known() -> None:
+    assert is_report("main.tf:6: Blocked:\n  - multi_az = true\n  Fix: Revert the edit.\n", "text")
 
 
 @pytest.mark.parametrize("text", USERS_FILES)

@@ -44,10 +44,9 @@ def type_of(member):
 
 def member_of(owner, name):
     """Return the class of an attribute or field, or the member itself. Raises AttributeError if it doesn't exist."""
-    if name in owner.__static_attributes__:
-        return object
-    is_field = any(name in inspect.get_annotations(base) for base in owner.__mro__)
-    return get_type_hints(owner)[name] if is_field else getattr(owner, name)
+    if any(name in inspect.get_annotations(base) for base in owner.__mro__):
+        return get_type_hints(owner)[name]
+    return object if name in owner.__static_attributes__ else getattr(owner, name)
 
 
 def test_each_name_exists_and_the_plugin_module_exports_no_other():

@@ -29,7 +29,7 @@ _QUIET_STARTS = (
     rf"{_SEVERITY} {_CODE}\[",
     rf"(?:.+\n){{0,2}} ++\S+:\d++ ++{_SEVERITY} .*\b{_CODE}",
     rf".+:\d+:\d+: {_SEVERITY} not-shown-safe\n",
-    r".+:\d+: (?:Blocked|Risk|Advice|Note): ",
+    r".+:\d+: (?:Blocked|Risk|Advice|Note):\s",
     r"fault: .+ failed: ",
     _STATISTICS_ROW,
 )
