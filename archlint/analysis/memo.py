@@ -11,13 +11,9 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import wraps
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 
 lazy from archlint.system.elements import System
-
-P = ParamSpec("P")
-K = TypeVar("K")
-T = TypeVar("T")
 
 _CACHE: ContextVar[defaultdict[object, dict[object, Any]] | None] = ContextVar("known", default=None)
 _NOT_CACHED = sentinel("_NOT_CACHED")
@@ -47,7 +43,7 @@ def not_remembering() -> Iterator[None]:
         _CACHE.reset(token)
 
 
-def once(function: Callable[P, T]) -> Callable[P, T]:
+def once[**P, T](function: Callable[P, T]) -> Callable[P, T]:
     """Decorate a function so that its results are cached by positional arguments inside `remembering`.
 
     Use it for a function of elements that takes some microseconds, and whose result no caller changes.
@@ -73,7 +69,7 @@ def first_system_of(system: System) -> System:
     return next(iter(system.workspace.values()), system)
 
 
-class LazyMapping(Mapping[K, T]):
+class LazyMapping[K, T](Mapping[K, T]):
     """A value for each of the `keys`, computed on first use."""
 
     def __init__(self, keys: Collection[K], compute: Callable[[K], T]) -> None:

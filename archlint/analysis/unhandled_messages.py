@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.consumers import CatchUp, active_consumers, keeps_order, parallelism
@@ -38,7 +38,7 @@ lazy from archlint.analysis.duplicates.redelivery import acknowledges_late, deli
 lazy from archlint.analysis.operations.outage_timeline import Timeline
 lazy from archlint.analysis.throttling import drain_of
 
-Fate: TypeAlias = Literal["dead letters", "dropped", "refused", "dropped or refused", "given up"]
+type Fate = Literal["dead letters", "dropped", "refused", "dropped or refused", "given up"]
 """`refused`: the topic takes no new messages. `given up`: nothing declares whether there is a dead-letter queue."""
 
 _NEGLIGIBLE = 1e-9

@@ -5,17 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from math import fsum
-from typing import Any, Generic, Literal, TypeAlias, TypeVar, overload
+from typing import Any, Literal, overload
 
 from archlint.common.records import dataclass
 from archlint.manifest.absent import AbsentOperand, NotApplicable
 
-T = TypeVar("T")
-A = TypeVar("A")
-B = TypeVar("B")
-C = TypeVar("C")
-
-Basis: TypeAlias = Literal["stated", "derived", "default"]
+type Basis = Literal["stated", "derived", "default"]
 
 
 class Unknown(Exception):  # noqa: N818 - not an error: a check that lacks its inputs is "not evaluated"
@@ -51,7 +46,7 @@ def _join_route(route: str, field: str) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Known(Generic[T]):
+class Known[T]:
     """A value and its basis. `sources` lists the field paths and defaults it was computed from."""
 
     value: T
@@ -59,20 +54,20 @@ class Known(Generic[T]):
     sources: tuple[str, ...] = ()
 
 
-Derived: TypeAlias = Known[T] | Unknown
+type Derived[T] = Known[T] | Unknown
 
 
-def stated(value: T | None, route: str) -> Derived[T]:
+def stated[T](value: T | None, route: str) -> Derived[T]:
     """Return the value of the manifest's field at `route` as Known, or Unknown if the value is None."""
     return Unknown(route) if value is None else Known(value, "stated", (route,))
 
 
-def assumed(value: T, source: str) -> Known[T]:
+def assumed[T](value: T, source: str) -> Known[T]:
     """Return a `Known` for a value that isn't set, but comes from the default named `source`."""
     return Known(value, "default", (source,))
 
 
-def require(derived: Derived[T]) -> T:
+def require[T](derived: Derived[T]) -> T:
     """Return the value of a `Known`, or raise `Unknown`."""
     if isinstance(derived, Unknown):
         # A new exception is raised, so that the stored one gathers no tracebacks.
@@ -81,16 +76,16 @@ def require(derived: Derived[T]) -> T:
 
 
 @overload
-def combine(function: Callable[[A], T], first: Derived[A], /) -> Derived[T]: ...
+def combine[A, T](function: Callable[[A], T], first: Derived[A], /) -> Derived[T]: ...
 @overload
-def combine(function: Callable[[A, B], T], first: Derived[A], second: Derived[B], /) -> Derived[T]: ...
+def combine[A, B, T](function: Callable[[A, B], T], first: Derived[A], second: Derived[B], /) -> Derived[T]: ...
 @overload
-def combine(
+def combine[A, B, C, T](
     function: Callable[[A, B, C], T], first: Derived[A], second: Derived[B], third: Derived[C], /
 ) -> Derived[T]: ...
 @overload
-def combine(function: Callable[..., T], /, *derived: Derived[Any]) -> Derived[T]: ...
-def combine(function: Callable[..., T], /, *derived: Derived[Any]) -> Derived[T]:
+def combine[T](function: Callable[..., T], /, *derived: Derived[Any]) -> Derived[T]: ...
+def combine[T](function: Callable[..., T], /, *derived: Derived[Any]) -> Derived[T]:
     """Return `function` applied to the values, or one `Unknown` with the fields of all unknown arguments.
 
     A result that depends on a default, even indirectly, has the basis "default".
@@ -99,7 +94,7 @@ def combine(function: Callable[..., T], /, *derived: Derived[Any]) -> Derived[T]
     return unknown or Known(function(*values), basis, sources)
 
 
-def gather(items: Iterable[Derived[T]]) -> Derived[list[T]]:
+def gather[T](items: Iterable[Derived[T]]) -> Derived[list[T]]:
     """Return all the values in order, or one Unknown with the fields of all unknown items."""
     values, basis, sources, unknown = _split_known_and_unknown(items)
     return unknown or Known(values, basis, sources)
@@ -120,12 +115,12 @@ def lower_bound_sum(items: Iterable[Derived[float]]) -> tuple[Known[float], Unkn
     return Known(fsum(values), basis, sources), unknown
 
 
-def first_known(preferred: Derived[T], *others: Derived[T]) -> Derived[T]:
+def first_known[T](preferred: Derived[T], *others: Derived[T]) -> Derived[T]:
     """Return the first `Known` value, or the `Unknown` in `preferred` if there is none."""
     return next((item for item in (preferred, *others) if isinstance(item, Known)), preferred)
 
 
-def _split_known_and_unknown(items: Iterable[Derived[T]]) -> tuple[list[T], Basis, tuple[str, ...], Unknown | None]:
+def _split_known_and_unknown[T](items: Iterable[Derived[T]]) -> tuple[list[T], Basis, tuple[str, ...], Unknown | None]:
     """Return the known values, their joint basis and sources, and an Unknown for the other items or None."""
     values: list[T] = []
     basis: Basis = "derived"

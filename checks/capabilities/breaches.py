@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.guaranteed import Answer, Missing
@@ -70,8 +70,8 @@ class Undetermined(NamedTuple):
     because: str = ""
 
 
-Hop: TypeAlias = Breach | Satisfied | Undetermined | Unknown
-Rule: TypeAlias = Callable[[Requirement, Journey, Analyses], Iterable[Hop]]
+type Hop = Breach | Satisfied | Undetermined | Unknown
+type Rule = Callable[[Requirement, Journey, Analyses], Iterable[Hop]]
 
 
 def check_by_technology(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from importlib import import_module
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.journeys import Journey, journey
@@ -15,7 +15,7 @@ from archlint.checks.capabilities.breaches import Breach, Hop, Rule, Satisfied, 
 from archlint.plugin import Component, System, Unknown
 lazy from archlint.checks.capabilities.stated_levels import SHOWN_BY
 
-State: TypeAlias = Literal["broken", "not known", "holds"]
+type State = Literal["broken", "not known", "holds"]
 
 RULES: Mapping[str, str] = frozendict(
     {

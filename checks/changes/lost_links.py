@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TypeVar
 
 from archlint.analysis.load.topics.senders import OUTSIDE_PRODUCERS
 from archlint.common.phrases import abridged
@@ -16,7 +15,6 @@ from archlint.production.links import AddressLink, Consumer, Link, Links, MountL
 from archlint.production.naming import name_address, name_list, short_list
 lazy from archlint.production.references import broken_references
 
-AnyLink = TypeVar("AnyLink", bound=Link)
 _PRIVATE_DOMAINS = (".svc", ".cluster.local", ".internal", ".flycast")
 
 
@@ -110,7 +108,7 @@ def link_lost(revisions: Revisions | EditedField) -> Iterator[FileFinding]:
     yield from _lost_address_findings(before, after, revisions)
 
 
-def paired(
+def paired[AnyLink: Link](
     before: Sequence[AnyLink], after: Sequence[AnyLink], revisions: Revisions
 ) -> Iterator[tuple[AnyLink, AnyLink]]:
     """Yield the old and new form of each link that both revisions have.

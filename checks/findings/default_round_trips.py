@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from functools import wraps
-from typing import TypeVar
 
 from archlint.analysis.analyses import Analyses, with_typical_round_trips
 from archlint.analysis.values import unless_undecided
@@ -12,15 +11,14 @@ from archlint.common.records import replace
 from archlint.plugin import Element, Finding, NotApplicable, Unknown, show
 from archlint.system.elements import AbsentOperand
 
-_Subject = TypeVar("_Subject", bound=Element)
-_Check = Callable[[_Subject, Analyses], Iterator[Finding]]
+type _Check[Subject] = Callable[[Subject, Analyses], Iterator[Finding]]
 
 
-def with_default_round_trips(function: _Check[_Subject]) -> _Check[_Subject]:
+def with_default_round_trips[Subject: Element](function: _Check[Subject]) -> _Check[Subject]:
     """Decorate a check so that it tries the default round trips if the declared ones give no finding."""
 
     @wraps(function)
-    def check_both_readings(subject: _Subject, analyses: Analyses) -> Iterator[Finding]:
+    def check_both_readings(subject: Subject, analyses: Analyses) -> Iterator[Finding]:
         findings: list[Finding] = []
         undecided = None
         try:
@@ -38,7 +36,9 @@ def with_default_round_trips(function: _Check[_Subject]) -> _Check[_Subject]:
     return check_both_readings
 
 
-def _findings_by_default(function: _Check[_Subject], subject: _Subject, analyses: Analyses) -> Iterator[Finding]:
+def _findings_by_default[Subject: Element](
+    function: _Check[Subject], subject: Subject, analyses: Analyses
+) -> Iterator[Finding]:
     """Run the check with typical round trips between cloud regions, and add that assumption to each finding."""
     with_defaults = with_typical_round_trips(analyses, subject.system)
     if with_defaults is None:

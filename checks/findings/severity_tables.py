@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import Generic, TypeVar
 
 from archlint.common.records import dataclass
 from archlint.plugin import Severity
 
-Case = TypeVar("Case")
-
 
 @dataclass(frozen=True, slots=True)
-class Grade(Generic[Case]):
+class Grade[Case]:
     """A row of a table of severities.
 
     `condition` says in words what `applies` tests. A row about an undeclared control can set `strict`, which is its
@@ -26,7 +23,7 @@ class Grade(Generic[Case]):
     strict: Severity | None = None
 
 
-def grade(table: Iterable[Grade[Case]], case: Case) -> Grade[Case]:
+def grade[Case](table: Iterable[Grade[Case]], case: Case) -> Grade[Case]:
     """Return the first row that applies. The last row of a table applies to every case."""
     return next(row for row in table if row.applies(case))
 

@@ -10,17 +10,13 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
-from typing import Generic, TypeVar
 
 from archlint.analysis.formulas.graph import CYCLE_STARTS, Graph, cyclic_components, path_in, reachable
 from archlint.common.records import dataclass
 
-N = TypeVar("N", bound=Hashable)
-W = TypeVar("W")
-
 
 @dataclass(frozen=True, slots=True)
-class Need(Generic[N, W]):
+class Need[N: Hashable, W]:
     """A start-up dependency: `source` waits until one of the alternatives is up. `why` is for the caller's use."""
 
     source: N
@@ -29,7 +25,7 @@ class Need(Generic[N, W]):
 
 
 @dataclass(frozen=True, slots=True)
-class NeedCycle(Generic[N, W]):
+class NeedCycle[N: Hashable, W]:
     """A cycle of needs that are never met.
 
     `needs[i]` leads from `members[i]` to the next, the last one back to the first. `others` also wait for the members,
@@ -41,7 +37,7 @@ class NeedCycle(Generic[N, W]):
     others: tuple[N, ...]
 
 
-def unmet(needs: Iterable[Need[N, W]]) -> list[Need[N, W]]:
+def unmet[N: Hashable, W](needs: Iterable[Need[N, W]]) -> list[Need[N, W]]:
     """Return the needs that are never met after all nodes have stopped at once, in the given order."""
     needs = list(needs)
     open_needs: dict[N, int] = {}
@@ -64,7 +60,7 @@ def unmet(needs: Iterable[Need[N, W]]) -> list[Need[N, W]]:
     return [need for need in needs if id(need) not in met_ids]
 
 
-def unmet_cycles(
+def unmet_cycles[N: Hashable, W](
     needs: Iterable[Need[N, W]], closes: Callable[[W], bool], rank: Mapping[N, int]
 ) -> list[NeedCycle[N, W]]:
     """Return, for each group of nodes that wait for each other, the shortest cycle with a need that `closes` accepts.
@@ -86,7 +82,7 @@ def unmet_cycles(
     return sorted((cycle for cycle in cycles if cycle is not None), key=lambda cycle: rank[cycle.members[0]])
 
 
-def _shortest_cycle(
+def _shortest_cycle[N: Hashable, W](
     members: Sequence[N],
     graph: Graph[N],
     steps: Mapping[tuple[N, N], Need[N, W]],

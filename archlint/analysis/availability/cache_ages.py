@@ -5,12 +5,9 @@ from __future__ import annotations
 import math
 from bisect import bisect_left
 from collections.abc import Callable, Hashable, Iterable, Sequence
-from typing import Generic, TypeVar
-
-N = TypeVar("N", bound=Hashable)
 
 
-class CacheAges(Generic[N]):
+class CacheAges[N: Hashable]:
     """The `max_age` values of the caches above each node, rounded up if there are too many.
 
     Each different `max_age` above a part divides its outages once more, and the work grows with the square of their
@@ -50,7 +47,9 @@ class CacheAges(Generic[N]):
         return sum(count * (count - 1) // 2 for count in counts)
 
 
-def _longest_age_per_path(start: N, below: Callable[[N], Iterable[tuple[N, float]]]) -> dict[N, set[float]]:
+def _longest_age_per_path[N: Hashable](
+    start: N, below: Callable[[N], Iterable[tuple[N, float]]]
+) -> dict[N, set[float]]:
     """Return, for each node, the longest `max_age` on each path from `start` to it; 0 for a path without a cache."""
     ages_by_node = {start: {0.0}}
     next_frontier = {start: {0.0}}

@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Set
 from functools import cached_property
 from operator import attrgetter
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from archlint.analysis.availability.domains import HOST, SOFTWARE, WIDE, Domain
 from archlint.analysis.availability.downtime import Budget, Failure, Failures, share_of_one_node, with_stated_recovery
@@ -39,7 +39,7 @@ from archlint.system.elements import Cache, Component, Datastore, Dependency, Ex
 lazy from archlint.analysis.availability.cycles import Cycle, dependency_cycles
 lazy from archlint.knowledge.catalogue import Catalogue
 
-Cause: TypeAlias = Literal["replicas", "alternatives", "rescuer"]
+type Cause = Literal["replicas", "alternatives", "rescuer"]
 
 NEGLIGIBLE = 0.01
 """The share of an error budget below which a loss is only information."""
@@ -196,7 +196,7 @@ class SinglePoint:
         return -1.0
 
 
-_DomainInSystem: TypeAlias = tuple[Domain, System]
+type _DomainInSystem = tuple[Domain, System]
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import TypeAlias
 
 from archlint.analysis.availability.domains import Domain, Share, Topologies, places_known
 from archlint.analysis.availability.extents import Extents
@@ -79,7 +78,7 @@ class Together:
     position: int
 
 
-Node: TypeAlias = Component | StoreLeader | Flow | Instance | Domain | Undecided | Together
+type Node = Component | StoreLeader | Flow | Instance | Domain | Undecided | Together
 
 
 @dataclass(frozen=True, slots=True)

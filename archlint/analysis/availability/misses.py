@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from archlint.analysis.availability.budget_owners import BudgetOwners, over, spent
 from archlint.analysis.availability.downtime import Budget
@@ -25,7 +25,7 @@ FAR_MISSED = 5.0
 Imported files have no measurements, so they get a question instead.
 """
 
-Estimate: TypeAlias = Literal["published SLAs", "default failure rates"]
+type Estimate = Literal["published SLAs", "default failure rates"]
 
 
 def availability_range(solved: FlowAvailability) -> tuple[float, float]:

@@ -6,7 +6,6 @@ import math
 from collections.abc import Hashable, Iterator, Sequence
 from functools import cached_property
 from itertools import pairwise
-from typing import TypeAlias
 
 from archlint.analysis.availability.changes import Change, change, classes_of, reaches
 from archlint.analysis.availability.domains import Domain
@@ -52,7 +51,7 @@ class CachedWithin:
     max_age: float
 
 
-Node: TypeAlias = Component | StoreLeader | Flow | Core | CachedWithin | FalliblePart
+type Node = Component | StoreLeader | Flow | Core | CachedWithin | FalliblePart
 
 COMPOSED = (Component, StoreLeader, Flow, Core, CachedWithin)
 """The nodes that fail only if something that they need fails."""

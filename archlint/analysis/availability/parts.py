@@ -6,7 +6,6 @@ import itertools
 import math
 from collections.abc import Hashable, Set
 from functools import cached_property
-from typing import TypeAlias
 
 from archlint.analysis.availability.changes import Change
 from archlint.analysis.availability.domains import Domain, Share, zone_counts
@@ -106,13 +105,13 @@ def skipping(edge: Dependency, share: float) -> tuple[Idle, ...]:
     return (Idle(edge.item, share),) if cache is None else (Idle(cache, miss_share(cache)),)
 
 
-_Place: TypeAlias = tuple[Domain, ...]
+type _Place = tuple[Domain, ...]
 
 _DEFAULT_INDEPENDENCE = Figure(1.0 - USUAL_COMMON_CAUSE, 1.0, 1.0, "default")
 
-Failing: TypeAlias = Own | Leader | Instance | Domain | Undecided
+Failing = Own | Leader | Instance | Domain | Undecided
 
-FalliblePart: TypeAlias = Failing | Idle | RetrySuccess | Brief | Change
+type FalliblePart = Failing | Idle | RetrySuccess | Brief | Change
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from functools import cache, cached_property
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from archlint.analysis.replication.failover import coordinates
 from archlint.analysis.replication.recovery import response_time
@@ -33,7 +33,7 @@ from archlint.system.elements import (
     stated,
 )
 
-Bridge: TypeAlias = Literal["nothing", "copy", "unknown"]
+type Bridge = Literal["nothing", "copy", "unknown"]
 
 _REQUEST_EDGE_KINDS = frozenset({"call", "depends_on", "publish", "backed_by", "through"})
 """The kinds of edges that requests take. `runs_on` is absent: a host does not stop with its control plane."""
@@ -64,7 +64,7 @@ class Crossing:
         return self.edge.targets[0]
 
 
-_FlowsByName: TypeAlias = Callable[[System], Mapping[str, Flow]]
+type _FlowsByName = Callable[[System], Mapping[str, Flow]]
 
 
 class DataPath:

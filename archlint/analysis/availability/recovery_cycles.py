@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import islice, pairwise
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from archlint.analysis.availability.bootstrap import Need, NeedCycle, unmet_cycles
 from archlint.analysis.availability.losses import Losses
@@ -36,10 +36,10 @@ from archlint.system.elements import (
     stated,
 )
 
-Kind: TypeAlias = Literal[
+type Kind = Literal[
     "request", "host", "domain", "startup", "scaling", "recovery", "control", "controller", "takeover", "placed"
 ]
-Certainty: TypeAlias = Literal["certain", "together", "partly"]
+type Certainty = Literal["certain", "together", "partly"]
 
 _NEEDED_TO_START = frozenset({"host", "domain", "startup", "scaling"})
 _NEEDED_TO_SERVE = frozenset({"request", "host", "domain"})
@@ -72,7 +72,7 @@ class Why:
     partly: bool = False
 
 
-ComponentNeed: TypeAlias = Need[Component, Why]
+type ComponentNeed = Need[Component, Why]
 
 
 @dataclass(frozen=True, slots=True)

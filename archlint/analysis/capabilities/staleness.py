@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from archlint.analysis.capabilities.guaranteed import Capability, answer_of, missing
 from archlint.analysis.capabilities.places import unknown_at
@@ -16,7 +16,7 @@ from archlint.analysis.values import Unknown
 from archlint.system.elements import NONE, Cache, Call, Component, Datastore, Element, stated
 lazy from archlint.analysis.primitives.cache_entries import ttl_of
 
-Kind: TypeAlias = Literal["replicas", "copy", "cache", "projection"]
+type Kind = Literal["replicas", "copy", "cache", "projection"]
 
 _SESSION_CONSISTENCIES = frozenset({"linearizable", "causal", "session"})
 """Levels of consistency at which a session sees its own writes, whichever node answers."""

@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import product
-from typing import TypeAlias
 
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.losses import Losses
@@ -83,10 +82,10 @@ class Message:
     edges: tuple[Dependency, ...]
 
 
-Node: TypeAlias = LossNode | Message | InTime | Alone | Refusal | Gone | AnyOf | Idle | Connection | _NodeForFlow
-Asked: TypeAlias = Flow | Component | AnyOf
-Late: TypeAlias = Mapping[Call | Flow | Component | tuple[Flow, Call], float]
-Root: TypeAlias = tuple[Chances[Node], Node]
+type Node = LossNode | Message | InTime | Alone | Refusal | Gone | AnyOf | Idle | Connection | _NodeForFlow
+type Asked = Flow | Component | AnyOf
+type Late = Mapping[Call | Flow | Component | tuple[Flow, Call], float]
+type Root = tuple[Chances[Node], Node]
 """A solver, and its node for some requests or messages. Both their failing share and its cause come from here."""
 
 GONE = Gone()

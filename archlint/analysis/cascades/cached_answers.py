@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from archlint.analysis.availability.losses import Losses, StaleCacheFallback
 from archlint.analysis.cascades.stopping import Element
@@ -14,7 +14,7 @@ from archlint.analysis.formulas.closures.widest import Closures, Edges
 from archlint.analysis.requests.paths import Entry, alternatives
 from archlint.system.elements import Component, Flow
 
-_Node: TypeAlias = Component | StaleCacheFallback
+type _Node = Component | StaleCacheFallback
 
 
 class AfterExpiry(NamedTuple):

@@ -8,7 +8,6 @@ from __future__ import annotations
 import math
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TypeAlias
 
 from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.cascades.held_slots import holds_a_slot, is_bounded
@@ -27,7 +26,7 @@ from archlint.system.elements import Cache, Call, Component, Dependency, Flow, T
 lazy from archlint.analysis.load.capacity import Capacity
 lazy from archlint.analysis.timing.retries import Retries
 
-Wait: TypeAlias = Mapping[float, float]
+type Wait = Mapping[float, float]
 """The share of requests by the seconds that they wait."""
 
 NO_WAIT: Wait = {0.0: 1.0}

@@ -11,7 +11,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cache, partial
 from itertools import groupby
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.cascades.cached_answers import AfterExpiry, CachedAnswers
@@ -31,13 +31,13 @@ from archlint.analysis.requests.standbys import failover_targets
 from archlint.common.records import dataclass, replace
 from archlint.system.elements import Cache, Component, Flow, Outside, stated
 
-_LossSet: TypeAlias = tuple[Element, ...]
+type _LossSet = tuple[Element, ...]
 
-_FullImpact: TypeAlias = tuple[float, float | None, float | None]
-_Impact: TypeAlias = float | _FullImpact
+type _FullImpact = tuple[float, float | None, float | None]
+type _Impact = float | _FullImpact
 """The `share`, `least` and `uncovered` of `Stops`, or only the share if the others have their defaults."""
 
-_Stopped: TypeAlias = dict[Component, dict[None, tuple[float, float]]]
+type _Stopped = dict[Component, dict[None, tuple[float, float]]]
 """The smallest and largest failing share of each component's requests, in the form of `all_stopped`."""
 
 SHARES = 20_000

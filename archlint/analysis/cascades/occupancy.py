@@ -10,7 +10,6 @@ from __future__ import annotations
 import math
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping
-from typing import TypeAlias
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.connections.callers import connections_of_one, pool_of
@@ -27,7 +26,7 @@ from archlint.analysis.values import Known
 from archlint.common.records import dataclass, field, replace
 from archlint.system.elements import Call, Component, Service, is_stated, present, stated
 
-Route: TypeAlias = tuple[Call, Component]
+type Route = tuple[Call, Component]
 """A call and the component that gets it: a target, a fallback, or the store behind a cache."""
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterator, Mapping, Sequence
 from functools import cache, cached_property
 from itertools import filterfalse
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.losses import Node
@@ -23,9 +23,9 @@ from archlint.analysis.requests.paths import Entry, passed_by
 from archlint.system.elements import Component, Flow
 lazy from archlint.analysis.cascades.cascade import OutageModel
 
-Element: TypeAlias = Component | Domain
+type Element = Component | Domain
 
-Pair: TypeAlias = tuple[Element, ...]
+type Pair = tuple[Element, ...]
 
 MOST_FOR_PAIRS = 250
 """All pairs are tried for a flow that has at most this many parts with alternatives."""
@@ -237,7 +237,7 @@ class Stopping:
     def _groups(self, node: Node | _NodeForFlow) -> Sequence[Group[Node | _NodeForFlow]]:
         """Return the groups that the node needs. For a flow's node, the alternatives are specific to that flow."""
         if not isinstance(node, _NodeForFlow):
-            return self._losses.groups_of(node, None)  # type: ignore[return-value]
+            return self._losses.groups_of(node, None)
 
         def for_flow(alternative: Node) -> Node | _NodeForFlow:
             """Return the alternative as this flow uses it, or unchanged if all flows use it equally."""

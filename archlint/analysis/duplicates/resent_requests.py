@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TypeVar
 
 from archlint.analysis.duplicates.causes import Handover, ResentRequest, Restart, Timer
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
@@ -39,7 +38,6 @@ from archlint.system.elements import (
 )
 
 _End = Call | Consume | Publish
-_Repeat = TypeVar("_Repeat", ResentRequest, Handover)
 
 
 def resent_requests(edge: _End) -> list[ResentRequest]:
@@ -121,15 +119,15 @@ def _arrivals_of_run(send: Call | Publish) -> list[tuple[_End, Handover]]:
     return [(edge, handover) for edge, handover in arrivals if edge is not send or isinstance(send, Publish)]
 
 
-def _arrivals(
-    repeat: _Repeat, starts: Sequence[tuple[Flow | None, Unit]], system: System
-) -> Iterable[tuple[_End, _Repeat]]:
+def _arrivals[Repeat: (ResentRequest, Handover)](
+    repeat: Repeat, starts: Sequence[tuple[Flow | None, Unit]], system: System
+) -> Iterable[tuple[_End, Repeat]]:
     """Trace a repeated request or run from its first units, and return each place where the duplicate arrives.
 
     These are the consumers, the deduplicated publishes, and the calls whose targets do more than pass it on.
     """
     requests = {unit: repeat for _, unit in starts}
-    arrivals: dict[_End, _Repeat] = {}
+    arrivals: dict[_End, Repeat] = {}
 
     def repeats_behind(step: Step) -> bool:
         """Note where the request ends on this step, and return whether the next unit does its work again."""
@@ -169,7 +167,7 @@ def _drops_duplicate(publish: Publish, is_new_message: bool) -> bool:
     return is_deduplicated(publish) and not has_new_id
 
 
-def _unguarded(step: Step, link: Link, request: _Repeat) -> _Repeat | None:
+def _unguarded[Repeat: (ResentRequest, Handover)](step: Step, link: Link, request: Repeat) -> Repeat | None:
     """Return the repeated request after this step, or None if it writes nothing there or a guard stops it.
 
     If a guard exists but falls short, the returned request records why.

@@ -9,13 +9,10 @@ from __future__ import annotations
 import math
 import random
 from collections.abc import Callable, Hashable, Iterator, Sequence
-from typing import Generic, TypeVar
 
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.analysis.formulas.requirements import Group
 from archlint.analysis.formulas.structure import StructureFunction
-
-N = TypeVar("N", bound=Hashable)
 
 SAMPLES = 16_384
 """The number of sample requests. The standard error of a share is then at most 0.4 points."""
@@ -66,7 +63,7 @@ class Effort:
         return bits
 
 
-class Chances(Generic[N]):
+class Chances[N: Hashable]:
     """The probability that each node of a requirement structure works.
 
     A node works if each of its `groups` has an alternative that works. A cycle alone stops none of its members. `share`
@@ -230,11 +227,11 @@ class Chances(Generic[N]):
         return min(max(self._samples[node].bit_count(), 0.5), SAMPLES - 0.5) / SAMPLES
 
 
-def _all_alternatives(groups: Sequence[Group[N]]) -> Iterator[N]:
+def _all_alternatives[N: Hashable](groups: Sequence[Group[N]]) -> Iterator[N]:
     return (alternative for group in groups for alternative in group.alternatives)
 
 
-def _propagate_failures(
+def _propagate_failures[N: Hashable](
     cycle: Sequence[N], groups: dict[N, Sequence[Group[N]]], working_masks: dict[N, int], initial: Callable[[N], int]
 ) -> None:
     """Store in `working_masks` the requests for which each member of a cycle works.

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, KeysView, Sequence
-from typing import Generic, TypeVar
-
-N = TypeVar("N", bound=Hashable)
 
 CYCLE_STARTS = 64
 """The most start nodes in the search for a shortest cycle: exact up to this size, linear beyond it."""
 
 
-class Graph(Generic[N]):
+class Graph[N: Hashable]:
     """A directed graph with at most one edge from one node to another."""
 
     __slots__ = ("_predecessors", "_successors")
@@ -72,7 +69,7 @@ class Graph(Generic[N]):
         return copy
 
 
-def reachable(graph: Graph[N], starts: Iterable[N]) -> dict[N, N | None]:
+def reachable[N: Hashable](graph: Graph[N], starts: Iterable[N]) -> dict[N, N | None]:
     """Return each node that the starts reach, nearest first, with the node from which it was reached.
 
     The starts are included, with None. `path_in` reads a shortest path from this breadth-first tree.
@@ -88,7 +85,7 @@ def reachable(graph: Graph[N], starts: Iterable[N]) -> dict[N, N | None]:
     return reached
 
 
-def path_in(tree: dict[N, N | None], end: N) -> list[N]:
+def path_in[N: Hashable](tree: dict[N, N | None], end: N) -> list[N]:
     """Return the nodes from a start of a `reachable` tree to `end`, both included."""
     path = [end]
     while (previous := tree[path[-1]]) is not None:
@@ -96,7 +93,7 @@ def path_in(tree: dict[N, N | None], end: N) -> list[N]:
     return path[::-1]
 
 
-def strongly_connected_components(graph: Graph[N]) -> list[list[N]]:
+def strongly_connected_components[N: Hashable](graph: Graph[N]) -> list[list[N]]:
     """Return the strongly connected components, each after all the components that it points at.
 
     Kosaraju and Sharir (1981): two depth-first passes, linear. Nodes of a component keep the graph's order. Without a
@@ -115,7 +112,7 @@ def strongly_connected_components(graph: Graph[N]) -> list[list[N]]:
     return components
 
 
-def postorder(roots: Iterable[N], neighbours: Callable[[N], Iterable[N]]) -> list[N]:
+def postorder[N: Hashable](roots: Iterable[N], neighbours: Callable[[N], Iterable[N]]) -> list[N]:
     """Return the reachable nodes depth first: each after all that it leads to, except in a cycle."""
     finished: list[N] = []
     seen: set[N] = set()
@@ -138,7 +135,7 @@ def postorder(roots: Iterable[N], neighbours: Callable[[N], Iterable[N]]) -> lis
     return finished
 
 
-def _collect_unassigned(root: N, neighbours: Callable[[N], Iterable[N]], assigned: set[N]) -> list[N]:
+def _collect_unassigned[N: Hashable](root: N, neighbours: Callable[[N], Iterable[N]], assigned: set[N]) -> list[N]:
     """Return `root` and the nodes that it reaches without passing an assigned node, and assign them all."""
     assigned.add(root)
     collected = [root]
@@ -150,13 +147,13 @@ def _collect_unassigned(root: N, neighbours: Callable[[N], Iterable[N]], assigne
     return collected
 
 
-def cyclic_components(graph: Graph[N]) -> list[list[N]]:
+def cyclic_components[N: Hashable](graph: Graph[N]) -> list[list[N]]:
     """Return the strongly connected components with a cycle: several nodes, or one that points at itself."""
     components = strongly_connected_components(graph)
     return [nodes for nodes in components if len(nodes) > 1 or nodes[0] in graph.successors(nodes[0])]
 
 
-def topological_order(graph: Graph[N]) -> list[N] | None:
+def topological_order[N: Hashable](graph: Graph[N]) -> list[N] | None:
     """Return the nodes with sources first (Kahn 1962), or None if there is a cycle."""
     in_degree = {node: len(sources) for node, sources in graph._predecessors.items()}
     order = [node for node, count in in_degree.items() if count == 0]
@@ -168,7 +165,7 @@ def topological_order(graph: Graph[N]) -> list[N] | None:
     return order if len(order) == len(graph) else None
 
 
-def shortest_cycle(graph: Graph[N], component: Sequence[N]) -> list[N] | None:
+def shortest_cycle[N: Hashable](graph: Graph[N], component: Sequence[N]) -> list[N] | None:
     """Return the nodes of a short cycle in the component, each once, or None if it has no cycle.
 
     In a component of up to CYCLE_STARTS nodes, this is the shortest cycle. In a larger one, it is the shortest through
@@ -183,7 +180,7 @@ def shortest_cycle(graph: Graph[N], component: Sequence[N]) -> list[N] | None:
     return best
 
 
-def _shortest_cycle_through(graph: Graph[N], start: N) -> list[N] | None:
+def _shortest_cycle_through[N: Hashable](graph: Graph[N], start: N) -> list[N] | None:
     tree = reachable(graph, [start])
     last = next((node for node in tree if start in graph.successors(node)), None)
     return None if last is None else path_in(tree, last)

@@ -4,14 +4,11 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable
-from typing import Generic, TypeVar
 
 from archlint.analysis.formulas.graph import postorder
 
-N = TypeVar("N", bound=Hashable)
 
-
-class NearestGoalSearch(Generic[N]):
+class NearestGoalSearch[N: Hashable]:
     """Searches the nodes `following` a node for one that `is_goal`, and continues behind those that it `passes`.
 
     Each node is examined once for all searches. Of goals that are equally near, the one on the first way counts, so

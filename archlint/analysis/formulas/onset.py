@@ -5,11 +5,10 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Sequence
 from itertools import pairwise
-from typing import TypeAlias
 
 from archlint.analysis.formulas.thresholds import TOLERANCE, exceeds
 
-Use: TypeAlias = Callable[[float], float]
+type Use = Callable[[float], float]
 """A function from a multiple of the load to demand / limit. It may return 0 in place of any value below 1."""
 
 WIDTH = 1e-4

@@ -7,18 +7,15 @@ Lakes Symposium on VLSI, 2003: every variable moves to the mean place of the set
 from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
-from typing import TypeVar
 
 from archlint.analysis.formulas.graph import Graph, strongly_connected_components
-
-N = TypeVar("N", bound=Hashable)
 
 ROUNDS = 60
 PATIENCE = 8
 """The search stops after this many rounds without a better order."""
 
 
-def arranged(graph: Graph[N], sets: Sequence[Sequence[N]]) -> list[N]:
+def arranged[N: Hashable](graph: Graph[N], sets: Sequence[Sequence[N]]) -> list[N]:
     """Return the nodes in an order that keeps the members of each set close together.
 
     The search starts from the order with dependencies first, and minimises the total span of the sets.
@@ -54,7 +51,7 @@ def _best_order(count: int, sets: Sequence[Sequence[int]]) -> list[int]:
     return best
 
 
-def from_the_bottom(graph: Graph[N]) -> list[N]:
+def from_the_bottom[N: Hashable](graph: Graph[N]) -> list[N]:
     """Return the nodes with dependencies first, by their longest path to a leaf. A cycle counts as one node."""
     height: dict[N, int] = {}
     for cycle in strongly_connected_components(graph):

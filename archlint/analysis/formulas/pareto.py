@@ -3,9 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
 def dominates(one: Sequence[float], other: Sequence[float]) -> bool:
@@ -13,7 +10,7 @@ def dominates(one: Sequence[float], other: Sequence[float]) -> bool:
     return all(a <= b for a, b in zip(one, other, strict=True)) and any(a < b for a, b in zip(one, other, strict=True))
 
 
-def front(choices: Iterable[T], measures: Callable[[T], Sequence[float]]) -> list[T]:
+def front[T](choices: Iterable[T], measures: Callable[[T], Sequence[float]]) -> list[T]:
     """Return the choices that no other dominates, in their original order. Of equal choices, keep the first."""
     measured = [(tuple(measures(choice)), place, choice) for place, choice in enumerate(choices)]
     undominated: list[tuple[tuple[float, ...], int, T]] = []

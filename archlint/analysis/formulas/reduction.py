@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterator, Sequence
-from typing import Generic, TypeVar
 
 from archlint.analysis.formulas.requirements import Group, Requirements
 from archlint.common.records import dataclass
 
-N = TypeVar("N", bound=Hashable)
-
 
 @dataclass(frozen=True, slots=True)
-class Reduced(Generic[N]):
+class Reduced[N: Hashable]:
     """A requirement structure, split into required nodes and blocks of choices.
 
     `nodes` are all nodes below the entry, depth first. `required` are those without which the entry cannot work.
@@ -27,7 +24,7 @@ class Reduced(Generic[N]):
     groups: dict[N, tuple[Group[N], ...]]
 
 
-def reduce_choices(entry: N, groups_of: Callable[[N], Sequence[Group[N]]]) -> Reduced[N]:
+def reduce_choices[N: Hashable](entry: N, groups_of: Callable[[N], Sequence[Group[N]]]) -> Reduced[N]:
     """Split the structure below the entry into the required nodes and independent blocks of choices."""
     groups = _groups_by_node(entry, groups_of)
     # Without any alternatives, every node is required.
@@ -51,7 +48,7 @@ def reduce_choices(entry: N, groups_of: Callable[[N], Sequence[Group[N]]]) -> Re
     )
 
 
-def _groups_by_node(entry: N, groups_of: Callable[[N], Sequence[Group[N]]]) -> dict[N, Sequence[Group[N]]]:
+def _groups_by_node[N: Hashable](entry: N, groups_of: Callable[[N], Sequence[Group[N]]]) -> dict[N, Sequence[Group[N]]]:
     """Return the groups of the entry and of every node below it, depth first."""
     groups: dict[N, Sequence[Group[N]]] = {}
     stack = [entry]
@@ -64,12 +61,12 @@ def _groups_by_node(entry: N, groups_of: Callable[[N], Sequence[Group[N]]]) -> d
     return groups
 
 
-def _required_nodes(entry: N, groups: dict[N, Sequence[Group[N]]]) -> dict[N, None]:
+def _required_nodes[N: Hashable](entry: N, groups: dict[N, Sequence[Group[N]]]) -> dict[N, None]:
     """Return the nodes whose loss stops the entry, also those that all alternatives of a choice share."""
     return dict.fromkeys((entry, *Requirements(groups).critical_elements(entry, groups)))
 
 
-def _without_required(group: Group[N], required: dict[N, None]) -> Iterator[Group[N]]:
+def _without_required[N: Hashable](group: Group[N], required: dict[N, None]) -> Iterator[Group[N]]:
     """Yield the groups that remain of a group if the required nodes are assumed to work."""
     remaining = tuple(node for node in group.alternatives if node not in required)
     needed = group.needed - (len(group.alternatives) - len(remaining))
@@ -79,7 +76,7 @@ def _without_required(group: Group[N], required: dict[N, None]) -> Iterator[Grou
         yield Group(remaining, needed)
 
 
-def _merge_private_dependencies(
+def _merge_private_dependencies[N: Hashable](
     groups: dict[N, list[Group[N]]], members: dict[N, list[N]], choices: list[Group[N]]
 ) -> None:
     """Merge into each node the nodes that it always needs and that nothing else uses.
@@ -108,7 +105,9 @@ def _merge_private_dependencies(
         groups[node] = remaining[::-1]
 
 
-def _connected_choices(choices: Sequence[Group[N]], groups: dict[N, list[Group[N]]]) -> Iterator[tuple[Group[N], ...]]:
+def _connected_choices[N: Hashable](
+    choices: Sequence[Group[N]], groups: dict[N, list[Group[N]]]
+) -> Iterator[tuple[Group[N], ...]]:
     """Yield the choices in blocks. Choices that share a node, however indirectly, are in the same block."""
     leader: dict[N, N] = {}
 

@@ -10,19 +10,16 @@ from collections import deque
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from functools import cached_property, reduce
 from operator import and_
-from typing import Generic, TypeVar
 
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.common.records import dataclass
-
-N = TypeVar("N", bound=Hashable)
 
 CHUNK = 4096
 """How many losses are followed at once, with one bit each. This limits memory to half a kilobyte a node."""
 
 
 @dataclass(frozen=True, slots=True)
-class Group(Generic[N]):
+class Group[N: Hashable]:
     """Alternatives of which at least `needed` must work. Raises ValueError if that is impossible."""
 
     alternatives: tuple[N, ...]
@@ -40,12 +37,12 @@ class Group(Generic[N]):
         return len(self.alternatives) - self.needed
 
 
-def all_of(nodes: Iterable[N]) -> list[Group[N]]:
+def all_of[N: Hashable](nodes: Iterable[N]) -> list[Group[N]]:
     """Return one group for each node, so that all the nodes must work."""
     return [Group((node,)) for node in nodes]
 
 
-class Requirements(Generic[N]):
+class Requirements[N: Hashable]:
     """A requirement structure: the groups that each node needs. Every alternative is a node too."""
 
     def __init__(self, groups: Mapping[N, Sequence[Group[N]]]) -> None:

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Sequence
-from typing import TypeAlias
 
 from archlint.common.records import dataclass
 
@@ -22,7 +21,7 @@ MOST = 10**15
 FEWEST_SIZES = 3
 """A fit needs this many different numbers of instances, because it has three unknowns."""
 
-Point: TypeAlias = tuple[float, float]
+type Point = tuple[float, float]
 """A number of instances, and the rate that they served together."""
 
 _STEPS = 200

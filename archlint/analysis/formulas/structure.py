@@ -14,7 +14,6 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence, Set
 from functools import cached_property
-from typing import Generic, TypeAlias, TypeVar
 
 from archlint.analysis.formulas.blocks import Alternatives, Bounded, Exact, Interval, products_of_others
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
@@ -22,8 +21,6 @@ from archlint.analysis.formulas.reduction import Reduced, reduce_choices
 from archlint.analysis.formulas.requirements import Group, Requirements
 lazy from archlint.analysis.formulas.diagram import TRUE, Diagram, OverBudget
 lazy from archlint.analysis.formulas.ordering import arranged
-
-N = TypeVar("N", bound=Hashable)
 
 BUDGET = 200_000
 """The most nodes in all diagrams of one entry: about a quarter of a second."""
@@ -49,7 +46,7 @@ LEVELS = 400
 """The most variables in one diagram, because its operations recurse once per variable."""
 
 
-class StructureFunction(Generic[N]):
+class StructureFunction[N: Hashable]:
     """Whether `entry` works, as a function of `variables`: the nodes below it that can fail independently.
 
     A node works if it is up (if it `varies`) and each of its groups has enough working alternatives. Nodes that only
@@ -158,7 +155,7 @@ class StructureFunction(Generic[N]):
         return factors
 
 
-def _number_nodes(
+def _number_nodes[N: Hashable](
     entry: N, groups: Callable[[N], Sequence[Group[N]]]
 ) -> tuple[list[N], Callable[[int], Sequence[Group[int]]]]:
     """Return a list that collects the nodes as they are found, and a function that gives groups by number."""
@@ -177,11 +174,11 @@ def _number_nodes(
     ]
 
 
-_Stopped: TypeAlias = dict[N, tuple[float, float]]
+type _Stopped[N: Hashable] = dict[N, tuple[float, float]]
 """For each single loss, the smallest and the largest share of requests that fail."""
 
 
-def all_stopped(each: Iterable[_Stopped[N]]) -> _Stopped[N]:
+def all_stopped[N: Hashable](each: Iterable[_Stopped[N]]) -> _Stopped[N]:
     """Combine the failing shares of parts that are all needed, into bounds for each loss.
 
     The same requests may fail in each part, or different ones. Source: M. Fréchet, "Généralisation du théorème des
@@ -197,7 +194,7 @@ def all_stopped(each: Iterable[_Stopped[N]]) -> _Stopped[N]:
     return combined
 
 
-def any_stopped(each: Sequence[_Stopped[N]], share: float) -> _Stopped[N]:
+def any_stopped[N: Hashable](each: Sequence[_Stopped[N]], share: float) -> _Stopped[N]:
     """Combine the failing shares of alternatives into bounds for each loss that stops all alternatives.
 
     `share` is the share of requests that need one of the alternatives.
@@ -214,7 +211,7 @@ def any_stopped(each: Sequence[_Stopped[N]], share: float) -> _Stopped[N]:
     return combined if share == 1 else {key: (least * share, most * share) for key, (least, most) in combined.items()}
 
 
-class _Block(Generic[N]):
+class _Block[N: Hashable]:
     """Groups that have a choice and share some node."""
 
     def __init__(self, reduced: Reduced[N], choices: Sequence[Group[N]], positions: Mapping[N, int]) -> None:
@@ -386,7 +383,7 @@ class _Block(Generic[N]):
         return tuple(position for node in reached for position in self._variable_positions(node))
 
 
-def _groups_function(diagram: Diagram, groups: Sequence[Group[N]], functions: Mapping[N, int]) -> int:
+def _groups_function[N: Hashable](diagram: Diagram, groups: Sequence[Group[N]], functions: Mapping[N, int]) -> int:
     """Return the diagram's function that holds if every group has enough working alternatives."""
     return diagram.all_of(
         diagram.at_least(group.needed, [functions[node] for node in group.alternatives])

@@ -10,7 +10,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
-from typing import Any, TypeAlias
+from typing import Any
 
 from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.formulas.closures.widest import Closures
@@ -43,7 +43,7 @@ GB = 1e9
 RARE = 0.01
 """A step that at most this share of requests takes cannot move the 99th percentile."""
 
-Shares: TypeAlias = Mapping[str, float]
+type Shares = Mapping[str, float]
 """The share of instances in each region or zone. The shares add up to 1; empty if a place is not known."""
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from archlint.analysis.geography.gravity import Geography, Shares, transfer_cost
 from archlint.analysis.geography.list_prices import ListPrice, between_zones, of_provider
@@ -38,8 +38,8 @@ from archlint.system.elements import (
 )
 lazy from archlint.knowledge.catalogue import Catalogue
 
-Scope: TypeAlias = Literal["region", "zone"]
-Crossing: TypeAlias = tuple[str, str, float]
+type Scope = Literal["region", "zone"]
+type Crossing = tuple[str, str, float]
 """An origin, a destination, and the share of the transfers that go this way."""
 
 BY_ZONE = frozenset({"fetch-from-follower", "topology-aware-routing", "zone-aware-routing"})

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from archlint.analysis.machines import can_stop_a_node, has_nodes, is_managed, machines_of
 from archlint.analysis.orchestration import is_platform, is_scheduled, named_platform
@@ -12,7 +12,7 @@ from archlint.system.elements import NONE, Component, Job, Network, Service, sta
 lazy from archlint.knowledge.catalogue import Catalogue
 lazy from archlint.knowledge.technology import Need
 
-Platform: TypeAlias = str
+type Platform = str
 """A name in the first column of `platforms.tsv`, which also explains the traits."""
 
 PlatformTrait = Literal[

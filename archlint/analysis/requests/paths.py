@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import TypeAlias
 
 from archlint.analysis.memo import once
 from archlint.analysis.requests.covers import (
@@ -36,7 +35,7 @@ from archlint.system.elements import (
 )
 lazy from archlint.manifest.models.common import StandInSpec
 
-Entry: TypeAlias = Flow | Component
+type Entry = Flow | Component
 """A flow, or a component where requests enter a system that has no SLO."""
 
 

@@ -10,7 +10,7 @@ from collections import OrderedDict, defaultdict
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from functools import cache, cached_property, lru_cache, partial, reduce
 from operator import or_
-from typing import Literal, NamedTuple, TypeVar
+from typing import Literal, NamedTuple
 
 from archlint.analysis.formulas.closures.bits import Bits, chosen
 from archlint.analysis.formulas.thresholds import exceeds
@@ -33,8 +33,6 @@ from archlint.system.elements import (
     Topic,
     stated,
 )
-
-Origin = TypeVar("Origin", bound=Element)
 
 ANY_ORIGIN = -1
 """The bit mask with all origins. An origin is a flow, or a component that stands for any of its work."""
@@ -110,7 +108,7 @@ def is_only_for_users(send: Send) -> bool:
     return bool(send.made_for) and asked_for.issuperset(send.made_for)
 
 
-def starts_of(entries: Iterable[Origin]) -> list[tuple[Origin, Unit]]:
+def starts_of[Origin: Element](entries: Iterable[Origin]) -> list[tuple[Origin, Unit]]:
     """Return each flow or component with the unit that its requests start."""
     components = ((entry, entry.entry if isinstance(entry, Flow) else entry) for entry in entries)
     return [(entry, first_unit(component)) for entry, component in components if isinstance(component, Component)]

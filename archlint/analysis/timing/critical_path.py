@@ -12,7 +12,6 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from functools import cache, cached_property, partial
 from itertools import chain
 from operator import itemgetter
-from typing import TypeAlias, TypeVar
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.tail import LatencyTerm, Quantiles, leaves, quantile_from_mean, share_quantile
@@ -25,9 +24,8 @@ from archlint.system.elements import Call, Caller, Component, Flow
 MOST_PARTS = 1000
 """The most answers below a component that are followed. A call to a component with more is an open end."""
 
-T = TypeVar("T")
 
-_MeasureCache: TypeAlias = dict[Hashable, dict[int, tuple[object, object]]]
+type _MeasureCache = dict[Hashable, dict[int, tuple[object, object]]]
 """By measure and by `id` of the ways: the ways (kept alive so that the id stays theirs) and their value."""
 
 
@@ -289,7 +287,7 @@ class Path:
 
         return self._fold(cache_key, step_time, partial(_combine_times, in_sequence, across_requests), view)
 
-    def _fold(
+    def _fold[T](
         self,
         name: Hashable,
         of_step: Callable[[Step, T | None], T],
@@ -324,13 +322,13 @@ class Path:
         return result
 
 
-_View: TypeAlias = Callable[[DownstreamCalls], DownstreamCalls]
+type _View = Callable[[DownstreamCalls], DownstreamCalls]
 
-_Timed: TypeAlias = tuple[float, int, Step]
+type _Timed = tuple[float, int, Step]
 """The negated seconds of a step, the number of calls that lead to it, and the step."""
 
-_Fold: TypeAlias = Callable[[Iterable[float]], float]
-_StepValues: TypeAlias = Sequence[Sequence[Sequence[T]]]
+type _Fold = Callable[[Iterable[float]], float]
+type _StepValues[T] = Sequence[Sequence[Sequence[T]]]
 """A value for each step, by way and stage."""
 
 
@@ -346,14 +344,14 @@ def _all_steps(ways: Iterable[Way]) -> Iterator[Step]:
     return (step for way in ways for stage in way for step in stage)
 
 
-def _all_values(values: _StepValues[T]) -> Iterator[T]:
+def _all_values[T](values: _StepValues[T]) -> Iterator[T]:
     return (value for way in values for stage in way for value in stage)
 
 
-_Key: TypeAlias = tuple[Component, Flow | None, bool]
+type _Key = tuple[Component, Flow | None, bool]
 """A component, and the flow and whether it enters there, if that matters."""
 
-_Calls: TypeAlias = list[list[list[Call]]]
+type _Calls = list[list[list[Call]]]
 
 
 class Paths:

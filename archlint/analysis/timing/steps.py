@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Sequence
 from functools import cached_property
-from typing import Any, TypeAlias
+from typing import Any
 
 from archlint.analysis.formulas.tail import LatencyTerm, Quantiles
 from archlint.common.records import dataclass
@@ -17,7 +17,7 @@ EXACT = 30
 SHARES_OF_TEN = 12
 """With more answers, shares are rounded to this many values per factor of ten."""
 
-Way: TypeAlias = "tuple[tuple[Step, ...], ...]"
+type Way = "tuple[tuple[Step, ...], ...]"
 """The stages of the calls that one kind of request makes."""
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from typing import TypeAlias
 
 from archlint.analysis.formulas.thresholds import TOLERANCE
 from archlint.analysis.load.capacity import ThroughputLimit
@@ -18,7 +17,7 @@ from archlint.analysis.values import Known
 from archlint.common.records import replace
 from archlint.system.elements import Broker, Cache, Component, Datastore, Service, Topic, stated
 
-Amounts: TypeAlias = Callable[[Component], Amount]
+type Amounts = Callable[[Component], Amount]
 """Gives the load of each component."""
 
 

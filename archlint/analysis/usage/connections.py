@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterable, Mapping
-from typing import TypeVar
 
 from archlint.analysis.load.capacity import Capacity
 from archlint.analysis.load.connections.callers import (
@@ -29,8 +28,6 @@ from archlint.analysis.usage.survivors import (
 )
 from archlint.analysis.values import Known, lower_bound_sum
 from archlint.system.elements import Call, Component, Job, present, stated
-
-T = TypeVar("T")
 
 
 def client_usage(pooler: Component, nodes: int, load: Load, loss: Scenario) -> Usage:
@@ -92,7 +89,7 @@ def connections_held(
     return total
 
 
-def _group_by(items: Iterable[T], key: Callable[[T], object]) -> list[list[T]]:
+def _group_by[T](items: Iterable[T], key: Callable[[T], object]) -> list[list[T]]:
     groups: dict[object, list[T]] = {}
     for item in items:
         groups.setdefault(key(item), []).append(item)

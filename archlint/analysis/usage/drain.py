@@ -6,7 +6,7 @@ import math
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from functools import partial
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from archlint.analysis.formulas.thresholds import exceeds, quotient
 from archlint.analysis.load.capacity import Capacity, ThroughputLimit
@@ -33,7 +33,7 @@ from archlint.analysis.values import lower_bound_sum
 from archlint.common.records import dataclass
 from archlint.system.elements import Cache, Call, Caller, Component, Consume, Publish, Service, given
 
-_Node: TypeAlias = Consume | Call | Publish | tuple[Component, str | None]
+type _Node = Consume | Call | Publish | tuple[Component, str | None]
 """A message, a call or publish, or a request to a component with its kind of access."""
 
 

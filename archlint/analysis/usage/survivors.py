@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Set
-from typing import TypeAlias
 
 from archlint.analysis.availability.domains import Domain, Topologies
 from archlint.analysis.load.connections.callers import calls_to
@@ -39,7 +38,7 @@ class Outage:
     gone: tuple[tuple[Component, int], ...] = ()
 
 
-Scenario: TypeAlias = ZonesDown | InstanceDown | Outage | None
+type Scenario = ZonesDown | InstanceDown | Outage | None
 """What is lost. None is the healthy system."""
 
 LARGEST_ZONE = ZonesDown()

@@ -4,10 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 from itertools import compress
-from typing import Generic, TypeVar
-
-N = TypeVar("N", bound=Hashable)
-T = TypeVar("T")
 
 SPARSE = 16
 """If fewer than one in this many bits are set, searching for set bits is quicker than testing all bits."""
@@ -15,7 +11,7 @@ SPARSE = 16
 _FLAGS = bytes.maketrans(b"01", b"\0\1")
 
 
-def chosen(values: Sequence[T], bits: int) -> list[T]:
+def chosen[T](values: Sequence[T], bits: int) -> list[T]:
     """Return the values at the positions of the set bits, the lowest position first."""
     if bits.bit_count() * SPARSE > bits.bit_length():
         # One byte per bit, lowest first, so that `compress` does the loop.
@@ -29,7 +25,7 @@ def chosen(values: Sequence[T], bits: int) -> list[T]:
     return selected[::-1]
 
 
-class Bits(Generic[N]):
+class Bits[N: Hashable]:
     """A mapping between members and bits. Members get their bits in the order of first use."""
 
     def __init__(self) -> None:

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Sequence
-from typing import Generic, TypeVar
 
 from archlint.analysis.formulas.closures.numbered import Numbered
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.requirements import Group, more_than
 
-N = TypeVar("N", bound=Hashable)
-
 _ALL_BITS = -1
 
 
-class CutSets(Generic[N]):
+class CutSets[N: Hashable]:
     """The cut sets of order one and two of each node of a requirement structure (requirements.py).
 
     `bit` returns the bit of the loss that takes a node down, or 0. Several nodes may have the same bit.

@@ -4,14 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Sequence
 from itertools import count
-from typing import Generic, TypeVar
 
 from archlint.analysis.formulas.graph import postorder
 
-N = TypeVar("N", bound=Hashable)
 
-
-class Numbered(Generic[N]):
+class Numbered[N: Hashable]:
     """A graph with numbered nodes. A node has a higher number than its successors, except in a cycle."""
 
     def __init__(self, following: Callable[[N], Sequence[N]]) -> None:

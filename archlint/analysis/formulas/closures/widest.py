@@ -5,21 +5,18 @@ from __future__ import annotations
 import heapq
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from operator import mul
-from typing import Generic, TypeAlias, TypeVar
 
 from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.formulas.closures.numbered import Numbered
 
-N = TypeVar("N", bound=Hashable)
-
-Edges: TypeAlias = Iterable[tuple[float, N]]
+type Edges[N: Hashable] = Iterable[tuple[float, N]]
 """Pairs of an edge's weight and its target."""
 
-_FreeReach: TypeAlias = tuple[int, int]
+type _FreeReach = tuple[int, int]
 """Two bit masks of what free edges lead to: the marks, and the forks (nodes that also have other edges)."""
 
 
-class Closures(Generic[N]):
+class Closures[N: Hashable]:
     """A search for the marks of reachable nodes by best path: Dijkstra's method, but free edges take no step.
 
     An edge with the weight `free` leaves the value of a path unchanged. `along` returns the lower value after any other

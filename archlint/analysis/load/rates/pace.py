@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from archlint.analysis.load.instances import scale
 from archlint.analysis.memo import once
@@ -13,8 +13,6 @@ from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Call, Client, Component, Job, Publish, Service, stated
 from archlint.system.schedules import schedule_of, usual_gap
 lazy from archlint.manifest.models.calls import CallSpec, PublishSpec
-
-_Rate = TypeVar("_Rate", bound=Known[float] | Unknown | None)
 
 NOT_AT_PEAK = frozenset({"startup", "recovery", "deploy"})
 """Phases whose calls aren't caused by requests. They only add load if they set a rate."""
@@ -154,7 +152,7 @@ def mean_of_periodic(item: Call | Publish, periodic: Known[float] | Unknown) -> 
     return Known(periodic.value * schedule.usual / schedule.mean, "derived")
 
 
-def part_for_one_target(rate: _Rate, call: Call) -> _Rate | Known[float]:
+def part_for_one_target[Rate: Known[float] | Unknown | None](rate: Rate, call: Call) -> Rate | Known[float]:
     """Return the part of a call's rate that each of its alternative targets gets."""
     return Known(rate.value / len(call.targets), "derived") if isinstance(rate, Known) else rate
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Container, Hashable, Iterator, Mapping
-from typing import NamedTuple, TypeAlias, TypeVar, cast
+from typing import NamedTuple, cast
 
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.analysis.values import Known
@@ -22,8 +22,7 @@ SETTLED = 1e-12
 
 READ, WRITE = "read", "write"
 
-N = TypeVar("N", bound=Hashable)
-Terms: TypeAlias = dict[N, list[tuple[N | None, float | None]]]
+type Terms[N: Hashable] = dict[N, list[tuple[N | None, float | None]]]
 """For each node, its sources with their factors. A constant has no source, and a factor is None if it is unknown."""
 
 
@@ -145,7 +144,7 @@ def solve(traffic: Mapping[Component, Traffic], handled: Handled, cut: Cut) -> S
     return Solution(propagation.arriving, propagation.amounts)
 
 
-def solve_sums(terms: Terms[N]) -> dict[N, RunningSum]:
+def solve_sums[N: Hashable](terms: Terms[N]) -> dict[N, RunningSum]:
     """Solve node = constants + sum(factor x source) for nodes of any type, and return each node's value.
 
     Each term is (source, factor). A term without a source is a constant.

@@ -4,13 +4,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Mapping
-from typing import TypeVar
 
 from archlint.analysis.load.rates.pace import stated_per_request
 from archlint.analysis.requests.units import are_apart, restriction_of
 from archlint.system.elements import Component, Send, stated
-
-_Send = TypeVar("_Send", bound=Send)
 
 
 def count_per_request(send: Send) -> float:
@@ -29,7 +26,7 @@ def pace_of(send: Send) -> Hashable:
     return send.spec.rate is None, stated(send.spec, "every")
 
 
-def comparable_totals(old: Mapping[_Send, float], new: Mapping[_Send, float]) -> tuple[float, float]:
+def comparable_totals[S: Send](old: Mapping[S, float], new: Mapping[S, float]) -> tuple[float, float]:
     """Return the totals of two versions of the sends to one target, given the count of each send."""
     # Replacing one send for all requests with one for each flow or operation only splits it, so compare per request.
     # If both versions are already split, a send for another flow is extra load.
@@ -39,9 +36,9 @@ def comparable_totals(old: Mapping[_Send, float], new: Mapping[_Send, float]) ->
     return sum(old.values()), sum(new.values())
 
 
-def _most_per_request(counts: Mapping[_Send, float]) -> float:
+def _most_per_request[S: Send](counts: Mapping[S, float]) -> float:
     """Return the highest total that one request can cause, counting only sends that can occur together."""
-    by_owner: dict[Component, list[_Send]] = defaultdict(list)
+    by_owner: dict[Component, list[S]] = defaultdict(list)
     for send in counts:
         by_owner[send.owner].append(send)
     total = 0.0
