@@ -15,7 +15,6 @@ from archlint.analysis.values import Known, Unknown
 from archlint.common.records import dataclass
 from archlint.knowledge.parsing import rows_of
 from archlint.system.elements import NONE, Call, Component, Consume, Job, Network, Publish, Service, present, stated
-lazy from archlint.knowledge.catalogue import Catalogue
 
 _PLATFORM_TECHNOLOGIES = {platform: frozenset(names.split()) for platform, names, _ in rows_of("platforms.tsv")}
 
@@ -54,7 +53,7 @@ def named_platform(component: Component) -> str | None:
     return next((platform for platform, names in _PLATFORM_TECHNOLOGIES.items() if names & slugs), None)
 
 
-def is_scheduled(component: Component, knowledge: Catalogue | None = None) -> bool:
+def is_scheduled(component: Component) -> bool:
     """Return whether the manifest says that Kubernetes runs the component: by `scheduling`, `runs_on` or technology."""
     scheduling = stated(component.spec, "scheduling")
     if scheduling == NONE:

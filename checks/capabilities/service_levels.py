@@ -310,7 +310,7 @@ def multi_tenancy(requirement: Requirement, journey: Journey, analyses: Analyses
 
 def real_time_metrics(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Breach | Unknown]:
     """Yield a breach of RealTimeMetrics if nothing is monitored, or alerts come after the error budget is spent."""
-    yield from no_monitoring_breach(requirement, journey, analyses)
+    yield from no_monitoring_breach(journey)
     flow = journey.entrance.flow
     system = journey.entrance.component.system
     detection_time = stated(system.manifest.operations, "monitoring.detection")
@@ -353,7 +353,7 @@ def _signals(monitoring: Element) -> list[str]:
     return [str(signal).lower() for signal in getattr(monitoring.spec, "signals", None) or ()]
 
 
-def no_monitoring_breach(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Breach]:
+def no_monitoring_breach(journey: Journey) -> Iterator[Breach]:
     """Yield a breach if the system sets `operations.monitoring: none`."""
     monitoring = monitoring_of(journey)
     if monitoring.spec == "none":
@@ -369,7 +369,7 @@ def no_monitoring_breach(requirement: Requirement, journey: Journey, analyses: A
 
 def distributed_tracing(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Breach]:
     """Yield a breach of DistributedTracing if nothing is monitored, or metrics or logs are, but no traces."""
-    yield from no_monitoring_breach(requirement, journey, analyses)
+    yield from no_monitoring_breach(journey)
     monitoring = monitoring_of(journey)
     signals = _signals(monitoring)
     # A list with metrics or logs would name traces too. A list of latency and errors says nothing about them.

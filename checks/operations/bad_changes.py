@@ -213,7 +213,7 @@ def _deploys_faster_than(
         is_replaced = _replaces_all(component) and component.system is system and takes(spec, system, component)
         if not is_replaced:
             continue
-        time = time_of_deploy(component, scheduled=is_scheduled(component, analyses.knowledge))
+        time = time_of_deploy(component, scheduled=is_scheduled(component))
         if isinstance(time, Unknown):
             missing += time.fields
         elif isinstance(time, Known) and time.value < seconds:

@@ -164,7 +164,7 @@ def recreate_behind_service(service: Service | Datastore | Cache | Broker, analy
           buy: {entry: checkout, slo: 99.9%}
     """
     selected = stated(service.spec, "scheduling.selected") is True
-    is_workload = is_called(service) and is_scheduled(service, analyses.knowledge)
+    is_workload = is_called(service) and is_scheduled(service)
     is_used = is_called(service) or (isinstance(service, Broker) and analyses.uses.of(service))
     # Callers only reach a Kubernetes workload if a Service selects its pods.
     gets_traffic = selected or (is_used and not is_workload)
@@ -291,7 +291,7 @@ def rollout_without_health_check(service: Service, analyses: Analyses) -> Iterat
     """
     health_check = stated(service.spec, "health_check")
     is_rolling = stated(service.spec, "deploy.strategy") == "rolling"
-    rolls_outside_kubernetes = is_rolling and not is_scheduled(service, analyses.knowledge)
+    rolls_outside_kubernetes = is_rolling and not is_scheduled(service)
     if health_check is None or not rolls_outside_kubernetes or not is_called(service):
         raise NotApplicable
     probes = probes_of(service, "liveness", "readiness", "startup", "balancer", None)
@@ -530,7 +530,7 @@ def _more_important_evictable(component: Component, tier: str, analyses: Analyse
         )
         if not is_more_important or not _shares_a_cluster(component, other):
             continue
-        if is_scheduled(other, analyses.knowledge) and _outranks(component, other):
+        if is_scheduled(other) and _outranks(component, other):
             yield other
 
 

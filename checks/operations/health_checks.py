@@ -111,7 +111,7 @@ def health_check_can_remove_everything(service: Service, analyses: Analyses) -> 
     proxies = [*balancers_of(service), *(call.caller for call in service.incoming_calls)]
     is_effect_known = (
         is_replaced_by_any_probe(service)
-        or is_scheduled(service, analyses.knowledge)
+        or is_scheduled(service)
         or any(behaves(proxy, "fails-closed") for proxy in proxies)
     )
     harmful = [probe for probe in probes if is_effect_known or probe.when_all_fail or kind_of(probe) != "balancer"]

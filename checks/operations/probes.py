@@ -164,7 +164,7 @@ def probe_kills_the_healthy(service: Service, analyses: Analyses) -> Iterator[Fi
             startup: 90s
             health_check: {kind: liveness, startup_grace: 2m, interval: 10s, failures: 3}
     """
-    on_kubernetes = is_scheduled(service, analyses.knowledge)
+    on_kubernetes = is_scheduled(service)
     # This is how long the probes let an instance start, or None if none of them restarts it.
     allowance = start_of(service, scheduled=on_kubernetes)
     startup_time = stated(service.spec, "startup")

@@ -37,8 +37,9 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import key_route, patterns_of
-from archlint.system.sections import Projection, Snapshot, SnapshotSpec
+from archlint.system.sections import Projection, Snapshot
 lazy from archlint.analysis.primitives.messages import forgets_consumed_messages
+lazy from archlint.system.sections import SnapshotSpec
 
 
 @check(

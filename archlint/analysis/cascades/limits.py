@@ -135,14 +135,14 @@ def use_of(component: Component, load: Amount, lost: Set[Domain], topologies: To
     return fullest_use(component, lambda part: load if part is component else NOTHING, loss)
 
 
-def use_at_peak(component: Component, load: Load, limits: Iterable[ThroughputLimit] = ()) -> Use | None:
+def use_at_peak(component: Component, load: Load) -> Use | None:
     """Return the component's peak load and capacity in normal operation, or None if either is unknown.
 
     Also return None for a pure consumer, because its messages can wait.
     """
     if component not in load.solution.handled or (isinstance(component, Service) and load.only_consumes(component)):
         return None
-    use = fullest_use(component, load.solution.handled.__getitem__, load=load, limits=limits)
+    use = fullest_use(component, load.solution.handled.__getitem__, load=load)
     return use if use is not None and use.load else None
 
 

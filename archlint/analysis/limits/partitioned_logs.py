@@ -40,7 +40,7 @@ class SettingValue(NamedTuple):
         return " (default)" if self.by_default else ""
 
 
-def keeps_partitions(component: Component, analyses: HasKnowledge) -> bool:
+def keeps_partitions(component: Component) -> bool:
     """Return whether each partition has copies on as many brokers as its replication factor says."""
     return does(component, "keeps-partitions") is True
 

@@ -9,7 +9,6 @@ from archlint.analysis.orchestration import is_platform, is_scheduled, named_pla
 from archlint.analysis.technology import is_home_made
 from archlint.knowledge.parsing import rows_of
 from archlint.system.elements import NONE, Component, Job, Network, Service, stated
-lazy from archlint.knowledge.catalogue import Catalogue
 lazy from archlint.knowledge.technology import Need
 
 type Platform = str
@@ -22,12 +21,12 @@ PlatformTrait = Literal[
 _TRAITS = {platform: traits.split() for platform, _, traits in rows_of("platforms.tsv")}
 
 
-def platform_of(component: Component, knowledge: Catalogue | None = None) -> Platform:
+def platform_of(component: Component) -> Platform:
     """Return the platform that runs the component.
 
     "hosted" is the team's code on instances of a provider, as on Heroku. "provider" has no instance to look at.
     """
-    if is_scheduled(component, knowledge):
+    if is_scheduled(component):
         return "kubernetes"
     named = named_platform(component)
     if named is not None and named != "kubernetes" and not is_platform(component):

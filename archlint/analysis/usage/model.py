@@ -145,5 +145,5 @@ def fullest(usages: Iterable[Usage]) -> Usage:
 
 
 def resource_title(name: str) -> str:
-    """Return a resource's name for display. JSON keeps the released names."""
+    """Return a resource's name for display. JSON has `name` unchanged."""
     return "concurrency" if name == "slots" else name

@@ -241,12 +241,12 @@ def _capacity_field(component: Component) -> str:
     return {"external": "rate_limit", "topic": ""}.get(component.kind, "capacity")
 
 
-def _deploy_stops_replicas_first(service: Service, analyses: Analyses) -> bool:
+def _deploy_stops_replicas_first(service: Service) -> bool:
     """Return whether a deploy may stop old replicas before new ones are ready, which is the Kubernetes default."""
     deploy = given(service.spec.deploy)
     if deploy.max_unavailable is not None or deploy.strategy == "recreate":
         return True
-    return deploy.strategy in (None, "rolling") and is_scheduled(service, analyses.knowledge)
+    return deploy.strategy in (None, "rolling") and is_scheduled(service)
 
 
 @check(
@@ -300,7 +300,7 @@ def capacity_during_deploy(service: Service, analyses: Analyses) -> Iterator[Fin
           web: {replicas: 5, load: {peak: 350/s}, capacity: {per_replica: 100/s}, deploy: {max_unavailable: 1}}
     """
     yield from _short_drain_findings(service)
-    if _deploy_stops_replicas_first(service, analyses):
+    if _deploy_stops_replicas_first(service):
         yield from _deploy_capacity_findings(service, analyses)
     elif given(service.spec.deploy).drain is None:
         raise NotApplicable

@@ -87,7 +87,7 @@ def exceeded_rates(component: Component, analyses: Analyses) -> Iterator[Exceede
     comparison = analyses.measures.compare_rates(component)
     if comparison is None:
         raise NotApplicable
-    if keeps_partitions(component, analyses):
+    if keeps_partitions(component):
         yield from _exceeded_rates_of_log(component, comparison, analyses)
         return
 

@@ -139,7 +139,7 @@ def kafka_retention_over_disk(broker: Broker, analyses: Analyses) -> Iterator[Fi
             disk: {size: 4TB}
             topics: {orders: {partitions: 12, replication_factor: 3, retention: 7d}}
     """
-    if not broker.topics or not keeps_partitions(broker, analyses):
+    if not broker.topics or not keeps_partitions(broker):
         raise NotApplicable
     total = _retained_data(broker, analyses)
     if not total.parts and not total.missing:

@@ -99,7 +99,7 @@ def kafka_fewer_partitions_than_consumers(topic: Topic, analyses: Analyses) -> I
         brokers:
           events: {technology: kafka@3.9, topics: {orders: {partitions: 12}}}
     """
-    if not topic.consumers or not (keeps_partitions(topic, analyses) or runs(topic, "event-hubs")):
+    if not topic.consumers or not (keeps_partitions(topic) or runs(topic, "event-hubs")):
         raise NotApplicable
     applies, missing = False, False
     for name, members in groups_of(topic).items():
@@ -236,7 +236,7 @@ def kafka_partition_throughput(topic: Topic, analyses: Analyses) -> Iterator[Fin
             capacity: {partition_throughput: 15MB/s}
             topics: {orders: {partitions: 12, replication_factor: 3}}
     """
-    if not keeps_partitions(topic, analyses) and not _states_throughput(topic):
+    if not keeps_partitions(topic) and not _states_throughput(topic):
         raise NotApplicable
     if overload := too_few_partitions(topic, analyses):
         yield finding_of(overload, severity_of(overload), analyses)

@@ -91,7 +91,7 @@ def kafka_rf_over_brokers(broker: Broker, analyses: Analyses) -> Iterator[Findin
             nodes: 3
             topics: {orders: {partitions: 12, replication_factor: 3}}
     """
-    if not keeps_partitions(broker, analyses):
+    if not keeps_partitions(broker):
         raise NotApplicable
     factors = list(_stated_replication_factors(broker, analyses))
     if not factors:

@@ -228,7 +228,7 @@ def stop_signal_does_not_arrive(service: Service, analyses: Analyses) -> Iterato
     if not arrives:
         # Kubernetes stops sending traffic first, so a server without dependencies finishes its requests anyway. That
         # isn't assumed if an SLO depends on it, or if a stop delay shows that it expects the signal.
-        is_kubernetes_leaf = is_scheduled(service, analyses.knowledge) and is_called(service) and not service.outgoing
+        is_kubernetes_leaf = is_scheduled(service) and is_called(service) and not service.outgoing
         is_drained = is_kubernetes_leaf and not (
             stated(service.spec, "deploy.stop_delay") or analyses.promises.concern(service)
         )

@@ -310,7 +310,7 @@ def migration_at_each_start(service: Service, analyses: Analyses) -> Iterator[Fi
         yield _unordered_migration_finding(service)
     elif migrations != "once":
         tag_moves = tag not in (None, NONE)
-        probe_finding = _probe_kills_migration_finding(service, analyses)
+        probe_finding = _probe_kills_migration_finding(service)
         if probe_finding is not None:
             yield probe_finding
         elif (migrations == "each-start" or tag_moves) and need(service, greatest(service)) > 1:
@@ -336,9 +336,9 @@ def _unordered_migration_finding(service: Service) -> Finding:
     )
 
 
-def _probe_kills_migration_finding(service: Service, analyses: Analyses) -> Finding | None:
+def _probe_kills_migration_finding(service: Service) -> Finding | None:
     """Return a finding if a probe can restart an instance while it migrates the database at its start."""
-    start = start_of(service, scheduled=is_scheduled(service, analyses.knowledge))
+    start = start_of(service, scheduled=is_scheduled(service))
     if not stated(service.spec, "deploy.migrates_under_probes") or not isinstance(start, Known):
         return None
     if start.value.probe.kind == "startup" or start.value.allowed > LONG_MIGRATION:

@@ -210,17 +210,13 @@ def test_a_runbook_is_written_again_until_somebody_edits_it(archlint):
     assert "Ann" not in files()["out/db.md"]
 
 
-def test_files_of_the_last_release(archlint):
+def test_generated_files_without_a_mark_are_only_replaced_with_force(archlint):
     shutil.copytree(OLD, "old")
-    edit("archlint.yaml", "web", "front")
     edit("archlint.yaml", "20s", "45s")
-    result = archlint("runbook", "-o", "old/runbook")
-    assert (result.code, "web.md is out of date" in result.err) == (0, True)
-    assert archlint("obligations", "--write", "old/proofs").code == 0
-    same = {name for name, text in files(OLD).items() if files("old")[name] == text}
-    assert same == {"runbook/web.md", "proofs/failover-db.json"}  # nothing tells whether these were edited
-    Path("old/runbook/db.md").write_text(files(OLD)["runbook/db.md"] + "Ask Ann.\n")
-    assert archlint("runbook", "-o", "old/runbook").code == 2
+    commands = (("runbook", "-o", "old/runbook"), ("obligations", "--write", "old/proofs"))
+    assert [archlint(*command).code for command in commands] == [2, 0]  # `obligations` keeps them, and goes on
+    assert files(OLD).items() <= files("old").items()
+    assert [archlint(*command, "--force").code for command in commands] == [0, 0]
 
 
 def test_one_page_leaves_the_index_and_the_alerts_of_all(archlint):
