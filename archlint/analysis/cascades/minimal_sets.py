@@ -11,21 +11,14 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence, Set
 from functools import cache, partial
 from itertools import groupby
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.cascades.cached_answers import AfterExpiry, CachedAnswers
 from archlint.analysis.cascades.cascade import Cascade, Loss, OutageModel, cascade, has_capacities
-from archlint.analysis.cascades.lost_time import Ends as Ends
-from archlint.analysis.cascades.lost_time import LostTimes
-from archlint.analysis.cascades.lost_time import all_lost as all_lost
-from archlint.analysis.cascades.lost_time import stated_common_cause as stated_common_cause
-from archlint.analysis.cascades.lost_time import time_lost as time_lost
+from archlint.analysis.cascades.lost_time import Ends, LostTimes
 from archlint.analysis.cascades.paths import FailingPaths
-from archlint.analysis.cascades.stopping import MOST_FOR_PAIRS as MOST_FOR_PAIRS
-from archlint.analysis.cascades.stopping import Element as Element
-from archlint.analysis.cascades.stopping import SharedFate as SharedFate
-from archlint.analysis.cascades.stopping import Stopping
+from archlint.analysis.cascades.stopping import Element, SharedFate, Stopping
 from archlint.analysis.cascades.transitions import cached_for, failing_over
 from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.formulas.graph import postorder
@@ -38,13 +31,13 @@ from archlint.analysis.requests.standbys import failover_targets
 from archlint.common.records import dataclass, replace
 from archlint.system.elements import Cache, Component, Flow, Outside, stated
 
-_LossSet: TypeAlias = tuple[Element, ...]
+type _LossSet = tuple[Element, ...]
 
-_FullImpact: TypeAlias = tuple[float, float | None, float | None]
-_Impact: TypeAlias = float | _FullImpact
+type _FullImpact = tuple[float, float | None, float | None]
+type _Impact = float | _FullImpact
 """The `share`, `least` and `uncovered` of `Stops`, or only the share if the others have their defaults."""
 
-_Stopped: TypeAlias = dict[Component, dict[None, tuple[float, float]]]
+type _Stopped = dict[Component, dict[None, tuple[float, float]]]
 """The smallest and largest failing share of each component's requests, in the form of `all_stopped`."""
 
 SHARES = 20_000

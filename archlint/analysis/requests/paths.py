@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import TypeAlias
 
 from archlint.analysis.memo import once
 from archlint.analysis.requests.covers import (
@@ -20,7 +19,6 @@ from archlint.analysis.requests.covers import (
 from archlint.analysis.requests.optional_caches import falls_back_to_store
 from archlint.analysis.requests.units import request_makes
 from archlint.common.records import dataclass
-from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import (
     Cache,
     Call,
@@ -37,7 +35,7 @@ from archlint.system.elements import (
 )
 lazy from archlint.manifest.models.common import StandInSpec
 
-Entry: TypeAlias = Flow | Component
+type Entry = Flow | Component
 """A flow, or a component where requests enter a system that has no SLO."""
 
 
@@ -162,7 +160,6 @@ def _is_single_plain_target(targets: tuple[Component, ...]) -> bool:
     return len(targets) == 1 and not targets[0].replicas and not isinstance(targets[0], Cache)
 
 
-@old_keyword("stand_in", now="step")
 def answers_fully(step: StandInSpec) -> bool:
     """Return whether a fallback step gives callers as good a response as the target that it replaces."""
     if step.answer:
