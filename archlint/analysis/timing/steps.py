@@ -17,7 +17,7 @@ EXACT = 30
 SHARES_OF_TEN = 12
 """With more answers, shares are rounded to this many values per factor of ten."""
 
-type Way = "tuple[tuple[Step, ...], ...]"
+type Way = tuple[tuple[Step, ...], ...]
 """The stages of the calls that one kind of request makes."""
 
 
