@@ -17,7 +17,7 @@ lazy from click.shell_completion import shell_complete
 
 from archlint.cli.debug_log import debug_log
 from archlint.cli.output import discard, is_closed_pipe, to_stderr
-from archlint.common.speedups.process import exit_at_once, without_garbage_collection
+from archlint.common.process import exit_at_once, without_garbage_collection
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
 from archlint.report.style import visible
@@ -193,7 +193,7 @@ def _dispatch(arguments: Sequence[str]) -> int:
 
 def _restart_in_utf8_mode() -> None:
     """Restart Python in UTF-8 mode if it encodes file names as ASCII."""
-    # Python chooses this encoding at its start. With ASCII, it cannot open a name with an accent.
+    # UTF-8 mode is the default, but `PYTHONUTF8=0` turns it off. With ASCII, Python cannot open a name with an accent.
     if sys.getfilesystemencoding() == "ascii" and "utf8" not in sys._xoptions:
         with suppress(OSError):
             os.execv(sys.executable, [sys.executable, "-X", "utf8", *sys.orig_argv[1:]])
