@@ -30,12 +30,12 @@ flows:
   buy: {entry: checkout, peak: 100/s, slo: {availability: 99.9%, latency_p99: 2s}}
 """
 NEEDLESS = (
-    "_strptime", "concurrent.futures", "dataclasses", "difflib", "importlib.metadata", "importlib.resources",
+    "_strptime", "concurrent.futures", "difflib", "importlib.metadata", "importlib.resources",
     "jsonschema", "networkx", "pydantic", "pydantic_core", "rich", "subprocess", "tempfile", "tomllib",
     "archlint.analysis.costs.flows", "archlint.knowledge.planning.building", "archlint.knowledge.planning.sizes",
     "logging", "archlint.engine.live.drafting", "archlint.importers.importing", "archlint.production.model",
     "archlint.engine.teams.reading", "archlint.engine.teams.coverage", "archlint.manifest.layers",
-    "decimal", "archlint.manifest.scaling", "archlint.manifest.text.typos", "archlint.manifest.text.writing",
+    "archlint.manifest.scaling", "archlint.manifest.text.typos", "archlint.manifest.text.writing",
 )  # fmt: skip
 FOR_SOME_FINDINGS = ("difflib", "archlint.manifest.text.writing")
 """To suggest a name for a reference that leads nowhere, and to repeat a stated value in a Fix or a question."""

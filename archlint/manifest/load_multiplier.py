@@ -5,7 +5,6 @@ from __future__ import annotations
 import copy
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import fields
 from decimal import Decimal
 from functools import partial
 from typing import Any
@@ -45,7 +44,7 @@ class LoadMultiplier:
         scale_loads(tree, Decimal("0.5"))
         halved, _ = validate(replace(document, data=tree.data))
         assert halved is not None, "half of a valid load is valid"
-        names = [section.name for section in fields(manifest)]
+        names = manifest.__struct_fields__
         return Manifest(
             **{name: self._with_scaled_loads(getattr(manifest, name), getattr(halved, name)) for name in names}
         )

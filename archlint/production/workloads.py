@@ -54,7 +54,7 @@ _RUNTIME_LABELS = frozenset(
 _OWNERS = frozenset({*SERVING, *WORKING, "Rollout"}) - {"Pod"}
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, eq=False)
 class Workload:
     """An object that has pods. `template` is the pod's metadata and spec, and `main` is the application's container."""
 
@@ -63,9 +63,6 @@ class Workload:
     labels: Labels
     containers: tuple[Part, ...]
     main: Part
-
-    __eq__ = object.__eq__
-    __hash__ = object.__hash__
 
     @property
     def pod(self) -> Part:

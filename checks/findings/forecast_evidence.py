@@ -6,9 +6,7 @@ from archlint.analysis.limits.forecasts import DISTANT, Forecast
 from archlint.plugin import Evidence
 
 
-class _DistantEvidence(Evidence):
-    __slots__ = ()
-
+class _DistantEvidence(Evidence, frozen=True):
     @property
     def text(self) -> str:
         return f"{DISTANT} from now"

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import jsonschema
 import pytest
+from msgspec.structs import replace
 
 from archlint.cli.check import FAIL_LEVELS, PROFILES
 from archlint.engine import exit_codes, session
@@ -41,8 +42,6 @@ def faulty(monkeypatch: pytest.MonkeyPatch, *faults: Fault) -> None:
     real = session.run
 
     def run(request: session.Request) -> Report:
-        from dataclasses import replace
-
         return replace(real(request), faults=faults)
 
     monkeypatch.setattr(session, "run", run)

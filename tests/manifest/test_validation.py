@@ -70,7 +70,7 @@ def test_sections_that_are_not_there_are_empty() -> None:
 
 
 def test_the_manifest_has_every_section_and_no_other() -> None:
-    assert sorted(Manifest.__dataclass_fields__) == sorted(SECTIONS.keys() - {"from"})
+    assert sorted(Manifest.__struct_fields__) == sorted(SECTIONS.keys() - {"from"})
 
 
 def test_quantities_are_held_in_canonical_units_and_names_keep_their_order() -> None:

@@ -4,7 +4,6 @@ An optimisation is only kept while it saves at least 5% of a run. `tests/common/
 with the standard approach.
 
     optimisation                                standard approach     adds to a run
-    record_classes                              dataclasses           80%
     process.exit_at_once                        sys.exit              8%
     yaml_import                                 import yaml           6%
     process.without_garbage_collection          the collector runs    6%

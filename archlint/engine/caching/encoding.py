@@ -1,17 +1,19 @@
 """Converts records to JSON data and back. The declared types decide what is built, so data cannot name a class.
 
-It cannot name a function either.
+It cannot name a function either. The decoders of msgspec don't fit, because they turn an integer in a `float` field
+into a float, so a cached report would differ from a fresh one.
 """
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Callable
 from enum import Enum
 from functools import cache
-from operator import attrgetter
 from types import UnionType
 from typing import Any, cast, get_args, get_origin
+
+from msgspec import Struct
+from msgspec.structs import astuple, fields
 
 Convert = Callable[[Any], Any]
 _SCALARS = frozenset({str, int, float, bool, type(None)})
@@ -21,7 +23,7 @@ def to_json_data(value: Any) -> Any:
     """Return records and sequences as nested lists of scalars. A record becomes the list of its field values."""
     if type(value) in _SCALARS or isinstance(value, int | float | str):
         return value
-    items = _field_getter(value.__class__)(value) if hasattr(value, "__record__") else value
+    items = astuple(value) if isinstance(value, Struct) else value
     return [item if type(item) in _SCALARS else to_json_data(item) for item in items]
 
 
@@ -32,12 +34,6 @@ def from_json_data[T](record_class: type[T], data: Any) -> T:
 
 
 @cache
-def _field_getter(record_class: Any) -> Convert:
-    """Return a function that returns the field values of a record of this class."""
-    return attrgetter(*record_class.__record__.fields)
-
-
-@cache
 def _record_decoder(record_class: Any) -> Convert:
     """Return a function that builds a record of this class from the list of its field values."""
 
@@ -45,9 +41,7 @@ def _record_decoder(record_class: Any) -> Convert:
     @cache
     def field_converters() -> list[tuple[int, Convert]]:
         """Return the index and the converter of each field whose JSON value must be converted."""
-        names = vars(sys.modules[record_class.__module__])
-        fields = record_class.__record__.fields.values()
-        types = (eval(field.annotation, names) for field in fields)  # archlint's own source, as `typing` reads it
+        types = [field.type for field in fields(record_class)]
         return [(index, convert) for index, convert in enumerate(map(_converter, types)) if convert is not None]
 
     def decode_record(values: list[Any]) -> Any:
@@ -77,4 +71,4 @@ def _converter(hint: Any) -> Convert | None:
         )
     if isinstance(hint, type) and issubclass(hint, Enum):
         return hint
-    return _record_decoder(hint) if hasattr(hint, "__record__") else None
+    return _record_decoder(hint) if isinstance(hint, type) and issubclass(hint, Struct) else None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Mapping
+from dataclasses import make_dataclass
 from typing import Any
 
 from archlint.common.records import dataclass
@@ -183,6 +184,5 @@ def _options_class(defaults: Mapping[str, Any]) -> type[Options]:
     """Return a dataclass with the rule's options and their defaults, like the one that any check declares."""
     if not defaults:
         return Options
-    annotations = {name: type(value).__name__ for name, value in defaults.items()}
-    namespace = {"__annotations__": annotations, "__module__": __name__, **defaults}
-    return dataclass(frozen=True, slots=True)(type("RuleOptions", (Options,), namespace))
+    fields = [(name, type(value), value) for name, value in defaults.items()]
+    return make_dataclass("RuleOptions", fields, bases=(Options,), frozen=True, slots=True)

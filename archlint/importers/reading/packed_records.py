@@ -9,6 +9,8 @@ from collections.abc import Callable, Iterable, Sequence
 from itertools import chain
 from typing import Any
 
+from msgspec.structs import astuple
+
 from archlint.importers.reading.packing import SCALARS, Packer
 from archlint.production.certainty import Guess
 from archlint.production.parts import Part, SourceFile
@@ -27,7 +29,7 @@ _CONSTRUCTORS: dict[int, Callable[[list[Any]], object]] = {
 class RecordPacker(Packer):
     """A serializer for one value, whose origins are in `files`.
 
-    `kinds` are the classes that the value may contain. Each has `__slots__`.
+    `kinds` are the record classes that the value may contain. No record may contain itself.
     """
 
     def __init__(self, files: Iterable[SourceFile], kinds: Sequence[type]) -> None:
@@ -65,9 +67,11 @@ class RecordPacker(Packer):
             return [_SAME, self._object_numbers[id(value)]]
         if kind not in self._kinds:
             raise LookupError(kind)
+        packed = [self._kinds.index(kind), *map(self._pack_any, astuple(value))]
+        # A record gets its number after those that it contains, which is the order in which they are unpacked.
         self._object_numbers[id(value)] = len(self._objects)
         self._objects.append(value)
-        return [self._kinds.index(kind), *(self._pack_any(getattr(value, name)) for name in kind.__slots__)]
+        return packed
 
     def _unpack_any(self, packed: Any) -> Any:
         """Return the scalar, collection, part, file or record that `_pack_any` turned into `packed`."""
@@ -83,9 +87,6 @@ class RecordPacker(Packer):
         # Negative tags are built-in types. Any other tag is the index of a record's class.
         if tag < 0:
             return _CONSTRUCTORS[tag](list(map(self._unpack_any, values)))
-        kind: Any = self._kinds[tag]
-        record = object.__new__(kind)
+        record = self._kinds[tag](*map(self._unpack_any, values))
         self._objects.append(record)
-        for name, value in zip(kind.__slots__, values, strict=True):
-            object.__setattr__(record, name, self._unpack_any(value))
         return record

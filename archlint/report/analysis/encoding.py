@@ -9,7 +9,6 @@ import json
 import math
 import types
 from collections.abc import Iterable, Sequence
-from dataclasses import fields
 from functools import cache, cached_property
 from itertools import chain, repeat
 from json.encoder import encode_basestring
@@ -95,9 +94,9 @@ def _values_by_key(record: Any) -> dict[str, Any]:
 
 
 @cache
-def _field_names(record: type) -> dict[str, str]:
+def _field_names(record: Any) -> dict[str, str]:
     """Return the name of each public field, by its JSON key."""
-    names = [field.name for field in fields(record) if not field.name.startswith("_")]
+    names = [name for name in record.__struct_fields__ if not name.startswith("_")]
     released_keys = getattr(record, "JSON_KEYS", {})
     return {released_keys.get(name, name): name for name in names}
 

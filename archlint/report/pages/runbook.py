@@ -10,8 +10,10 @@ import datetime
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import asdict
 from typing import Any
+
+from msgspec import Struct
+from msgspec.structs import asdict
 
 from archlint.common.phrases import listed
 from archlint.queries.monitoring.rules import RuleGroup
@@ -179,15 +181,20 @@ def _pages_by_symptom(symptoms: Mapping[RunbookPage, Sequence[str]]) -> dict[str
 
 def _as_data(page: RunbookPage) -> dict[str, object]:
     """Return a page as JSON data, without the display titles of its diagnostic queries (under the key `looks`)."""
-    data = asdict(page, dict_factory=_public_fields)
+    data: dict[str, Any] = _public_fields(page)
     for diagnostic in data["looks"]:
         del diagnostic["title"]
     return data
 
 
-def _public_fields(fields: Iterable[tuple[str, Any]]) -> dict[str, Any]:
-    """Return a record's public fields by JSON key. The released key of `diagnostics` is `looks`."""
-    return {"looks" if name == "diagnostics" else name: value for name, value in fields if not name.startswith("_")}
+def _public_fields(value: Any) -> Any:
+    """Return the value with each record as its public fields by JSON key. The key of `diagnostics` is `looks`."""
+    if isinstance(value, tuple | list):
+        return [_public_fields(item) for item in value]
+    if not isinstance(value, Struct):
+        return value
+    public = {name: item for name, item in asdict(value).items() if not name.startswith("_")}
+    return {"looks" if name == "diagnostics" else name: _public_fields(item) for name, item in public.items()}
 
 
 def as_json(pages: Sequence[RunbookPage], today: datetime.date) -> str:

@@ -1,6 +1,5 @@
 """A cached report keeps every field. The fields come from the classes, so a new one is tested automatically."""
 
-import dataclasses
 import datetime
 import json
 import zlib
@@ -11,6 +10,8 @@ from typing import Literal, Union, get_args, get_origin, get_type_hints
 from unittest.mock import Mock
 
 import pytest
+from msgspec import Struct, StructMeta
+from msgspec.structs import fields
 
 from archlint.common.records import replace
 from archlint.engine import session
@@ -50,7 +51,7 @@ def example_fields(record_class, path, parents=()):
     """Return a non-default value for each field. Values depend on their path, so swapped fields differ."""
     hints = get_type_hints(record_class, localns={"Contents": Contents, "OriginAudit": OriginAudit})
     values = {}
-    for field in dataclasses.fields(record_class):
+    for field in fields(record_class):
         hint = hints[field.name]
         is_too_deep = record_class in parents and record_class in get_args(hint)
         if is_too_deep or (record_class, field.name) in FROM_THE_RUN:
@@ -62,7 +63,7 @@ def example_fields(record_class, path, parents=()):
 
 def example(hint, path, parents=(), default=None):
     origin = get_origin(hint)
-    if dataclasses.is_dataclass(hint):
+    if isinstance(hint, StructMeta):
         return hint(**example_fields(hint, path, parents))
     if origin in (Union, UnionType):
         members = [member for member in get_args(hint) if member is not NoneType]
@@ -93,9 +94,9 @@ def with_every_field_set(report):
 def assert_same(actual, expected, path):
     """Compare types and all fields. `==` skips some fields, and takes a plain number or string for an enum member."""
     assert type(actual) is type(expected), path
-    if dataclasses.is_dataclass(expected):
-        for field in dataclasses.fields(expected):
-            assert_same(getattr(actual, field.name), getattr(expected, field.name), f"{path}.{field.name}")
+    if isinstance(expected, Struct):
+        for name in expected.__struct_fields__:
+            assert_same(getattr(actual, name), getattr(expected, name), f"{path}.{name}")
     elif isinstance(expected, tuple):
         assert len(actual) == len(expected), path
         for index, item in enumerate(expected):
@@ -144,4 +145,4 @@ def test_every_field_of_a_tried_fix_survives_encoding():
 
 def test_only_existing_fields_are_exempt_from_generated_values():
     for record_class, name in FROM_THE_RUN:
-        assert name in {field.name for field in dataclasses.fields(record_class)}
+        assert name in record_class.__struct_fields__

@@ -287,7 +287,7 @@ MANIFEST = "archlint: 1\nsystem: {{name: {0}}}\nservices: {{web: {{{1}}}}}\n"
 @pytest.fixture
 def registry(registry_from: MakeRegistry) -> Registry:
     made: Registry = registry_from(
-        "from archlint.plugin import Clear, Evaluation\nfrom archlint.common.records import dataclass\n" + SEEN
+        "from archlint.plugin import Clear, Evaluation\nfrom dataclasses import dataclass\n" + SEEN
     )
     return made
 

@@ -153,16 +153,13 @@ class Directory:
         return self._targets.get((namespace, service))
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, eq=False)
 class ExternalService:
     """A Service that leads to a host outside the cluster."""
 
     item: Object
     host: str
     name: str
-
-    __eq__ = object.__eq__
-    __hash__ = object.__hash__
 
     @property
     def namespace(self) -> str:

@@ -26,7 +26,7 @@ from archlint.production.objects import Objects
 STORES = frozenset({"datastores", "caches", "brokers"})
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, eq=False)
 class Workload(deployed.Workload):
     """A workload during drafting. `name` is that of its component, and `runs` is its known technology."""
 
@@ -38,9 +38,6 @@ class Workload(deployed.Workload):
     component: Component | None = None
     follows: Workload | None = None
     """The workload that represents the component, if this one is only a further version or member of it."""
-
-    __eq__ = object.__eq__
-    __hash__ = object.__hash__
 
     @property
     def is_store(self) -> bool:

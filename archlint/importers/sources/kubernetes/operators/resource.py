@@ -26,7 +26,7 @@ class DraftContext:
     draft: Draft
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, eq=False)
 class Resource:
     """A component that a custom resource asks an operator to run.
 
@@ -42,9 +42,6 @@ class Resource:
     state: Callable[[Resource, Component, DraftContext], None]
     role: str = ""
     parts: list[Object] = field(default_factory=list)
-
-    __eq__ = object.__eq__
-    __hash__ = object.__hash__
 
     @property
     def namespace(self) -> str:
