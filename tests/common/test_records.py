@@ -29,7 +29,7 @@ class Limit(Struct, frozen=True):
             raise ValueError("the limit is negative")
 
 
-def test_a_field_that_is_compare_without_makes_no_difference() -> None:
+def test_a_field_that_is_not_compared_makes_no_difference() -> None:
     first = Point(1, "a")
     second = Point(1, "b")
     assert (first == second, first != second) == (True, False)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import keyword
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -101,6 +102,7 @@ class _RuleReader:
         """Return the check for one rule, or None if the rule has mistakes. These are added to `mistakes`."""
         mistakes_before = len(self.mistakes)
         self._note_clashes(rule, path)
+        self._note_reserved_options(rule, path)
         variable_types = variables(rule["select"])
         where = self._compile_key(rule, "where", path, variable_types)
         condition = self._compile_key(rule, "condition", path, variable_types)
@@ -126,6 +128,11 @@ class _RuleReader:
                 owner_text = f" in {owner.label}" if owner else ""
                 self._note((*path, key), f"`{value}` is already a check{owner_text}")
             self._seen.setdefault(value, (*path, key))
+
+    def _note_reserved_options(self, rule: Mapping[str, Any], path: Steps) -> None:
+        """Record a mistake for each option that is named like a Python keyword, which can't be a dataclass's field."""
+        for name in filter(keyword.iskeyword, rule.get("options", {})):
+            self._note((*path, "options", name), f"`{name}` is reserved; give the option another name")
 
     def _compile_key(
         self, rule: Mapping[str, Any], key: str, path: Steps, variable_types: Mapping[str, Plans]

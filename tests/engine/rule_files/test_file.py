@@ -222,6 +222,11 @@ def test_a_finding_has_what_the_rule_says(rules: Load) -> None:
     assert (finding.place.line, finding.place.column) == (4, 3)
 
 
+def test_an_option_named_like_a_keyword_is_a_mistake(rules: Load) -> None:
+    with pytest.raises(UsageError, match="`from` is reserved; give the option another name"):
+        rules(rule("Service", "true", options={"from": 3}))
+
+
 def test_options_are_variables_with_defaults(rules: Load) -> None:
     registry = rules(rule("Service", "instances.least >= options.least", options={"least": 3, "why": "x"}))
     (check,) = registry.checks
