@@ -1,10 +1,10 @@
 """Flows that share the work get the answers that each gets by itself, in random systems."""
 
 import datetime
-from dataclasses import asdict
 from random import Random
 
 import pytest
+from msgspec import to_builtins
 
 from archlint.analysis.cascades import answers, minimal_sets
 from archlint.analysis.cascades.cascade import Loss
@@ -60,7 +60,9 @@ def test_the_impact_of_a_loss(seed, monkeypatch):
     def impacts():
         analyses = analyses_of(random_system(seed))
         last = list(analyses.systems["s"].components.values())[-3:]
-        return [rounded(asdict(impact(analyses, Loss((one,), slow=slow)))) for one in last for slow in (False, True)]
+        return [
+            rounded(to_builtins(impact(analyses, Loss((one,), slow=slow)))) for one in last for slow in (False, True)
+        ]
 
     apart = impacts()
     monkeypatch.setattr(answers, "APART", 0)

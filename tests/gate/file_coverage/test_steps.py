@@ -46,14 +46,15 @@ def follows(cause: str):
 
 
 @pytest.fixture
-def incomplete(archlint, cause, monkeypatch):
+def incomplete(archlint, cause):
     """Return a function that runs the gate, asserts that `cause` makes it "Incomplete", and returns the report."""
     callers = set()
 
-    def record_callers(self, *arguments, **fields):
-        initialise(self, *arguments, **fields)
-        code = sys._getframe(1).f_code
+    def record_callers(code, offset, called, first_argument):
+        if called is not FileVerdict:
+            return sys.monitoring.DISABLE
         callers.update(f"{Path(code.co_filename).stem}.{name}" for name in code.co_qualname.split("."))
+        return None
 
     def run(*options: str, step: str = "") -> str:
         report = report_of(archlint, *SINCE, *options)
@@ -62,10 +63,13 @@ def incomplete(archlint, cause, monkeypatch):
         assert step.lower() in report.lower()
         return report
 
-    FileVerdict("", "compared")  # a record builds its `__init__` on first use
-    initialise = FileVerdict.__init__
-    monkeypatch.setattr(FileVerdict, "__init__", record_callers)
-    return run
+    # A struct has no `__init__` to wrap.
+    tool = sys.monitoring.PROFILER_ID
+    sys.monitoring.use_tool_id(tool, "callers")
+    sys.monitoring.register_callback(tool, sys.monitoring.events.CALL, record_callers)
+    sys.monitoring.set_events(tool, sys.monitoring.events.CALL)
+    yield run
+    sys.monitoring.free_tool_id(tool)
 
 
 @pytest.fixture
