@@ -12,7 +12,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Literal
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.system.elements import Element
 
 UNSPECIFIED = "?"
@@ -21,8 +22,7 @@ UNSPECIFIED = "?"
 Harm = Literal["data-loss", "outage", "rejected", "wrong-reads", "duplicate-writes", "irreversible"]
 
 
-@dataclass(frozen=True, slots=True)
-class Precaution:
+class Precaution(Struct, frozen=True):
     """What goes wrong if the field at `path` is edited on a running system, and what to do first."""
 
     path: str
@@ -37,8 +37,7 @@ class Precaution:
         return f"Caution: {self.text}"
 
 
-@dataclass(frozen=True, slots=True)
-class FieldEdit:
+class FieldEdit(Struct, frozen=True):
     """A new value for a field of `at`, or of the finding's element where `at` is None.
 
     `value` is YAML on one line, and "" removes the field. A mapping is merged into the existing one, unless it
@@ -55,8 +54,7 @@ class FieldEdit:
     is_named: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Alternative:
+class Alternative(Struct, frozen=True):
     """One way to remove a finding. It has no edits if no field can state it, as for most changes of code.
 
     `is_manual` means that it has a `manual_step`. `described` are the changes that only its text asks for. No tool
@@ -72,8 +70,7 @@ class Alternative:
         return Alternative(text, self.edits, self.is_manual, self.described)
 
 
-@dataclass(frozen=True, slots=True)
-class Fix:
+class Fix(Struct, frozen=True):
     """The alternative ways to resolve a finding, with the typical one first.
 
     `fix + text` appends to the last alternative, and `text + fix` prepends to the first.

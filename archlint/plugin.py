@@ -20,11 +20,14 @@ import math
 import re
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass  # noqa: TID251
 from typing import Any, TypeVar, get_args
 lazy import annotationlib
 
+from msgspec import Struct, field
+
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass, field
+from archlint.common.records import compare_without
 from archlint.fix import Fix, Remedy, edit, either, implied_edit, manual_step, quoted_edit
 from archlint.manifest.absent import NotApplicable
 from archlint.manifest.units import Dimension, UnitError, format_quantity, parse_quantity
@@ -224,8 +227,7 @@ _DIMENSIONS_WITH_UNIT: tuple[Dimension, ...] = (
 _COUNT = re.compile(r"[0-9.]+[kMGT]?")
 
 
-@dataclass(frozen=True, slots=True)
-class Evidence:
+class Evidence(Struct, frozen=True):
     """A named value in a finding's calculation, in one of the units that `show` accepts."""
 
     name: str
@@ -238,8 +240,7 @@ class Evidence:
         return self.value if isinstance(self.value, str) else show(self.value, self.unit)
 
 
-@dataclass(frozen=True, slots=True)
-class Citation:
+class Citation(Struct, frozen=True):
     """The source document for a limit. `limit` is the limit's ID in the catalogue, if it has one.
 
     `verified` is False if the value wasn't confirmed in that document. The finding is then at most a warning.
@@ -256,8 +257,7 @@ class Citation:
         return f"{self.title} ({self.year if self.verified else 'unverified'})"
 
 
-@dataclass(frozen=True, slots=True)
-class Related:
+class Related(Struct, frozen=True):
     """A location related to a finding: an element, one of its fields, and a message explaining the connection."""
 
     at: Element
@@ -265,8 +265,7 @@ class Related:
     field: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class Clear:
+class Clear(Struct, frozen=True):
     """A value that is enough on its own to clear the finding, or to lower it below `severity`.
 
     `field` is the field to change on `at`, or on the finding's element if `at` is None. `value` is in the canonical
@@ -280,8 +279,7 @@ class Clear:
     at: Element | None = None
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Finding:
+class Finding(Struct, frozen=True, kw_only=True):
     """A risk that a check reports on the element `at`.
 
     Location and text:
@@ -411,8 +409,7 @@ class Options:
     """The base class for a check's options. Subclass it as a frozen dataclass whose fields have types and defaults."""
 
 
-@dataclass(frozen=True, slots=True)
-class Rise:
+class Rise(Struct, frozen=True):
     """A severity increase: in `release`, some of a check's findings rose from `before` to at most `most`.
 
     A baseline from an earlier release still suppresses them. Releases are numbered as in a baseline's `"severities"`.
@@ -430,8 +427,8 @@ CheckFunction = Callable[..., Iterable[Finding]]
 F = TypeVar("F", bound=Callable[..., Iterable[Any]])
 
 
-@dataclass(frozen=True, slots=True)
-class Check:
+@compare_without("module", "rules", "definition")
+class Check(Struct, frozen=True):
     """A registered check: its function and the arguments of its `@check` decorator."""
 
     code: str
@@ -448,19 +445,19 @@ class Check:
     since: str = "0.1"
     default: bool = True
     absence: bool = False
-    module: str = field(default="", compare=False)
+    module: str = ""
     harm: int = 3
     when: int = 2
     mentions: tuple[str, ...] = ()
     causes: tuple[str, ...] = ()
-    rules: Mapping[str, str] = field(default_factory=dict, compare=False)
+    rules: Mapping[str, str] = field(default_factory=dict)
     hides: tuple[str, ...] = ()
     traits: tuple[Trait, ...] = ()
     limit_kind: LimitKind | None = None
     asks: OpenField | None = None
     purpose: str = ""
     rises: tuple[Rise, ...] = ()
-    definition: str = field(default="", compare=False)
+    definition: str = ""
     """For a custom rule, the text that determines its findings. The gate reports a rule whose definition changes."""
     core: bool | tuple[str, ...] = False
     """Whether the selector `CORE` includes the check, or the names of the `rules` that it includes."""

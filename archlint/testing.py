@@ -46,8 +46,9 @@ from typing import Any
 lazy import argparse
 
 import yaml
+from msgspec import Struct
 
-from archlint.common.records import dataclass, field
+from archlint.common.records import compare_without
 from archlint.common.yaml_loader import LOADER
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, ManifestError
@@ -78,8 +79,8 @@ _FOLDER = "archlint-example"
 _COMPARED = _REQUIRED | {"column", "exposure", "evidence", "message", "summary"}
 
 
-@dataclass(frozen=True, slots=True)
-class Case:
+@compare_without("registry")
+class Case(Struct, frozen=True):
     """One fixture: a manifest, the code of the check that it tests, and the expected findings."""
 
     code: str
@@ -89,7 +90,7 @@ class Case:
     today: datetime.date = TODAY
     profile: str = "standard"
     select: tuple[str, ...] = ("ALL",)
-    registry: Registry | None = field(default=None, compare=False)
+    registry: Registry | None = None
 
     @property
     def has_files(self) -> bool:
@@ -217,8 +218,7 @@ def _changed_files(before: Tree, after: Tree) -> tuple[str, ...]:
     return tuple(path for path in files if not after.is_file(path) or before.content(path) != after.content(path))
 
 
-@dataclass(frozen=True, slots=True)
-class _InMemoryDifference:
+class _InMemoryDifference(Struct, frozen=True):
     """Two revisions of an example's files, compared without git."""
 
     tree: Tree

@@ -7,8 +7,9 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.analysis.memo import once
-from archlint.common.records import dataclass
 from archlint.manifest.field_paths import key_route
 from archlint.system.elements import NONE, Component, Element, Item, Path, System, stated
 lazy from archlint.knowledge.generated.known_names import NAMES
@@ -47,8 +48,7 @@ _PAST_DATE_FIELDS = frozenset({"proven", "failed", "as_of"})
 _ISO_DATE = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}")
 
 
-@dataclass(frozen=True, slots=True)
-class Evidence:
+class Evidence(Struct, frozen=True):
     """The last dates on which something worked and failed.
 
     `by` is the route of the field with the later date. `fingerprint` identifies the claims that were tested; it is

@@ -5,6 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Set
 from itertools import takewhile
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cuts import Hit, SinglePoint
 from archlint.analysis.availability.domains import Domain
@@ -22,13 +25,11 @@ from archlint.analysis.protections.model import Gap
 from archlint.analysis.protections.single_points import MESSAGES_EXPIRE, QUEUE_DROPS, QUEUE_REJECTS
 from archlint.analysis.requests.units import request_makes
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, replace
 from archlint.manifest.units import format_duration
 from archlint.system.elements import Component, Consume, Topic
 
 
-@dataclass(frozen=True, slots=True)
-class _Overflow:
+class _Overflow(Struct, frozen=True):
     """A topic that rejects or drops messages once all `readers` have been down for `after` seconds at peak."""
 
     topic: Topic

@@ -7,6 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.timing.proxies import standbys
@@ -21,12 +24,10 @@ from archlint.analysis.usage.survivors import (
     on_fullest_hosts,
 )
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Job
 
 
-@dataclass(frozen=True, slots=True)
-class HostLoss:
+class HostLoss(Struct, frozen=True):
     """The loss of one of the `nodes` of `host`, under a `guest` with `count` instances at peak.
 
     `between` has the instance counts of the hosts in between, such as virtual machines, the outermost first.

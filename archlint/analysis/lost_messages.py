@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.primitives.message_loss import is_stated_disposable
 from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.replication.recovery import MANUAL_REPAIR
 from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.technology import known_technology
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.system.elements import NONE, Broker, Component, Consume, Element, Publish, Topic, stated
 lazy from archlint.analysis.analyses import Analyses
 lazy from archlint.analysis.primitives.joint_writes import is_reconciled

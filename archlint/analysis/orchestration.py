@@ -8,11 +8,12 @@ from __future__ import annotations
 import math
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.analysis.load.instances import fewest, greatest
 from archlint.analysis.memo import once
 from archlint.analysis.technology import managed_runner, running, runs
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass
 from archlint.knowledge.parsing import rows_of
 from archlint.system.elements import NONE, Call, Component, Consume, Job, Network, Publish, Service, present, stated
 
@@ -32,8 +33,7 @@ HOSTS = frozenset({"host", "hypervisor", "machine", "node", "rack"})
 """Kinds of failure domain that hold only a few instances. A list of them shows that instances run apart."""
 
 
-@dataclass(frozen=True, slots=True)
-class Absent:
+class Absent(Struct, frozen=True):
     """A missing control. `said` means that the manifest declares it as `none`."""
 
     field: str
@@ -173,8 +173,7 @@ def _states_separate_places(component: Component) -> bool:
 # Disruption budgets
 
 
-@dataclass(frozen=True, slots=True)
-class Blocked:
+class Blocked(Struct, frozen=True):
     """A disruption budget that allows no eviction: `kept` of `instances` must stay. Both are None if unknown."""
 
     field: str

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.losses import Instance
 from archlint.analysis.limits.partitioned_logs import setting
@@ -17,7 +19,6 @@ from archlint.analysis.technology import behaves
 from archlint.analysis.timing.balancers import as_balancer
 from archlint.analysis.timing.proxies import standbys
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass
 from archlint.manifest.units import format_quantity
 from archlint.system.elements import NONE, Broker, Component, Network, Service, present, stated
 
@@ -25,8 +26,7 @@ MAX_COMMON_CAUSE_SHARE = 0.5
 """The `common_cause` above which a second instance is usually lost with the first."""
 
 
-@dataclass(frozen=True, slots=True)
-class DespiteCopies:
+class DespiteCopies(Struct, frozen=True):
     """A loss that the other instances do not make up for, because of `field` of the component `at`."""
 
     component: Component

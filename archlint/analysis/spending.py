@@ -7,6 +7,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.changes import Change
 from archlint.analysis.availability.domains import Domain, label_parts
@@ -19,7 +22,6 @@ from archlint.analysis.cascades.cached_answers import AfterExpiry
 from archlint.analysis.cascades.stopping import Element, SharedFate
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.formulas.windows import Failing, chance_kept
-from archlint.common.records import dataclass, replace
 from archlint.common.time_units import YEAR
 from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Component
@@ -31,8 +33,7 @@ SHORT, LONG = "instance", "zone"
 """The kinds of failure whose usual recovery times bound an outage whose length isn't set."""
 
 
-@dataclass(frozen=True, slots=True)
-class Spender:
+class Spender(Struct, frozen=True):
     """A source of downtime: its seconds per year, its share of all downtime, and its mean recovery time.
 
     `repair` is None if unknown. `needs` is the availability it needs for the flow to meet its SLO with no other

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.usage.drain import Drain, drain
-from archlint.common.records import replace
 from archlint.system.elements import Consume
 
 

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain, LabelParts, label_parts
 from archlint.analysis.availability.losses import Instance
@@ -27,7 +29,6 @@ from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.resources import held_by_requests, may_lack_spare_instance
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass
 from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Cache, Call, Component, Flow, Network, Service, Topic, given
 from archlint.system.implied_calls import ways_in
@@ -36,8 +37,7 @@ Needs = Mapping[Element, float]
 """The share of a flow's requests that fail with each element alone."""
 
 
-@dataclass(frozen=True, slots=True)
-class Saturated:
+class Saturated(Struct, frozen=True):
     """A component whose peak load reaches or exceeds its capacity. Both are per second."""
 
     component: str
@@ -57,8 +57,7 @@ class Saturated:
         return self._has_other_load
 
 
-@dataclass(frozen=True, slots=True)
-class Overloading:
+class Overloading(Struct, frozen=True):
     """A failure that the flow would survive if the shifted load didn't overload `component`."""
 
     lost: str

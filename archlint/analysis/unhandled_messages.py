@@ -10,6 +10,9 @@ import math
 from collections.abc import Iterator
 from typing import Literal
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.consumers import CatchUp, active_consumers, keeps_order, parallelism
 from archlint.analysis.load.partitions.hot_keys import partitions_of
@@ -30,7 +33,6 @@ from archlint.analysis.timing.library_defaults import job_retries, retry_schedul
 from archlint.analysis.timing.retries import time_of_deliveries
 from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Consume, Topic
 lazy from archlint.analysis.cascades.answers import FailureRates
 lazy from archlint.analysis.cascades.paths import FailingPaths
@@ -44,8 +46,7 @@ type Fate = Literal["dead letters", "dropped", "refused", "dropped or refused", 
 _NEGLIGIBLE = 1e-9
 
 
-@dataclass(frozen=True, slots=True)
-class Deadline:
+class Deadline(Struct, frozen=True):
     """The `fate` of messages `after` this many seconds of outage. `after` is None if a time or rate is not set.
 
     `amount` is the limit reached, in deliveries, messages, bytes or seconds of age.
@@ -57,8 +58,7 @@ class Deadline:
     amount: float | None
 
 
-@dataclass(frozen=True, slots=True)
-class Unhandled:
+class Unhandled(Struct, frozen=True):
     """Messages in a topic that a consumer isn't processing. `rate` is messages per second at peak.
 
     `deadlines` lists the earliest first, and is empty if no known limit ends the wait. `dead_letters` is the

@@ -7,7 +7,8 @@ from contextlib import contextmanager
 from math import fsum
 from typing import Any, Literal, overload
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.manifest.absent import AbsentOperand, NotApplicable
 
 type Basis = Literal["stated", "derived", "default"]
@@ -45,8 +46,7 @@ def _join_route(route: str, field: str) -> str:
     return route + field if field.startswith("[") else f"{route}.{field}"
 
 
-@dataclass(frozen=True, slots=True)
-class Known[T]:
+class Known[T](Struct, frozen=True):
     """A value and its basis. `sources` lists the field paths and defaults it was computed from."""
 
     value: T

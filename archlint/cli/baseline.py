@@ -11,6 +11,8 @@ from pathlib import Path
 from typing import Any
 
 import click
+from msgspec import Struct
+from msgspec.structs import replace
 
 from archlint.cli.check import PROFILES, STANDARD_INPUT
 from archlint.cli.output import locked_for_update, show_notes, to_file, to_stderr, to_stdout
@@ -27,7 +29,6 @@ from archlint.cli.sources import (
     with_option,
     with_sources,
 )
-from archlint.common.records import dataclass, replace
 from archlint.engine import exit_codes
 from archlint.files.discovery import READ_AT_MOST, repository_root
 from archlint.files.errors import UsageError
@@ -126,8 +127,7 @@ def check(context: click.Context, /, **given: Any) -> int:
     return exit_codes.CLEAN if comparison.holds else exit_codes.FINDINGS
 
 
-@dataclass(frozen=True, slots=True)
-class _BaselineRun:
+class _BaselineRun(Struct, frozen=True):
     """A run that a baseline is compared with, and how to report that."""
 
     baseline: Baseline

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import click
+from msgspec.structs import replace
 
 from archlint.cli.completion import checks
 from archlint.cli.output import options_for_terminal, show_notes, to_file, to_stderr, to_stdout
@@ -41,7 +42,6 @@ from archlint.cli.sources import (
 )
 from archlint.common.notes import SETUP, Note
 from archlint.common.phrases import counted
-from archlint.common.records import replace
 from archlint.engine import exit_codes
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.hook import is_hook, is_push

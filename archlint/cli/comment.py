@@ -20,7 +20,8 @@ from urllib.error import HTTPError
 from urllib.parse import quote
 from urllib.request import HTTPRedirectHandler, Request, build_opener
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.ci import open_merge_requests
 from archlint.report.comment_heading import HEADING_START, QUIET_HEADINGS
 
@@ -35,8 +36,7 @@ ACCESS_DENIED = (401, 403, 404)
 """Both hosts answer 404 for what a token may not see."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommentApi:
+class CommentApi(Struct, frozen=True):
     """The API for the comments of one pull or merge request. `edit` plus an id is the URL of one comment.
 
     `change` is the HTTP method that edits. `user` is the URL that says whose token it is; if that fails, `usual_author`

@@ -9,13 +9,13 @@ from pathlib import Path
 from typing import Any
 
 import click
+from msgspec.structs import replace
 
 from archlint.cli.output import show_notes, to_file, to_stdout
 from archlint.cli.parameters import date_of, output_option, paths_argument
 from archlint.cli.queries import open_workspace
 from archlint.cli.settings import RunSettings, configuration_options
 from archlint.common.phrases import listed
-from archlint.common.records import replace
 from archlint.engine import exit_codes
 from archlint.files.discovery import Source, is_manifest, read_source
 from archlint.files.errors import NoManifestError, UsageError

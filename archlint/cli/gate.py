@@ -8,13 +8,13 @@ from pathlib import Path
 from typing import Any
 
 import click
+from msgspec.structs import replace
 
 from archlint.cli import check
 from archlint.cli.gate_inputs import with_gate_inputs
 from archlint.cli.parameters import expand_pattern
 from archlint.cli.settings import RunSettings
 from archlint.common.notes import SETUP, Note
-from archlint.common.records import replace
 from archlint.files.ci import ci_variable
 from archlint.files.discovery import repository_root, searched_paths
 from archlint.files.errors import UsageError

@@ -6,9 +6,10 @@ import os
 from collections.abc import Sequence
 from functools import cache, partial
 
+from msgspec.structs import replace
+
 from archlint.cli.sources import objective_for, with_environment, with_sources
 from archlint.common.notes import SETUP, Note
-from archlint.common.records import replace
 from archlint.files.discovery import STANDARD_INPUT, Source, shown_path
 from archlint.files.paths import relative_path
 lazy from archlint.common.phrases import first_few, listed_names

@@ -6,6 +6,7 @@ import os
 import sys
 
 import click
+lazy from msgspec.structs import replace
 
 from archlint.cli.output import to_file, to_stderr, to_stdout
 from archlint.cli.progress import progress
@@ -24,7 +25,6 @@ from archlint.files.paths import relative_path
 from archlint.files.shell import shell_words
 from archlint.report.style import visible
 lazy from archlint.cli.schema import for_editors
-lazy from archlint.common.records import replace
 lazy from archlint.editing.live_starter import live_starter
 lazy from archlint.files.boundary import root_of, why_outside
 lazy from archlint.files.starter import STARTER

@@ -11,8 +11,8 @@ from contextlib import contextmanager, suppress
 from typing import TextIO
 
 import click
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.files.boundary import reject_link_out, repository_of
 from archlint.files.errors import UsageError
 from archlint.report import RenderOptions

@@ -9,8 +9,8 @@ from typing import Any, TypeVar
 lazy from glob import glob
 
 import click
+from msgspec import Struct
 
-from archlint.common.records import dataclass
 from archlint.files.errors import UsageError
 from archlint.report import FORMATS
 lazy from archlint.files.discovery import is_manifest
@@ -23,8 +23,7 @@ _NO_NAME = "the name is empty; check for an unset shell variable"
 F = TypeVar("F", bound=Callable[..., Any])
 
 
-@dataclass(frozen=True, slots=True)
-class Output:
+class Output(Struct, frozen=True):
     """A file to write; `format` is None where it is that of --format."""
 
     file: str

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import click
+from msgspec.structs import replace
 
 from archlint.cli.output import to_stderr
 from archlint.cli.parameters import color_option, date_of, others_option, output_option, paths_argument
@@ -26,7 +27,6 @@ from archlint.cli.sources import (
     with_sources,
     without_manifest,
 )
-from archlint.common.records import replace
 from archlint.engine import exit_codes
 from archlint.engine.configuration.keys import FAIL_LEVELS
 from archlint.files.boundary import reject_link_out

@@ -10,9 +10,9 @@ from typing import Any
 
 import click
 from click.core import ParameterSource
+from msgspec import Struct
 
 from archlint.cli.parameters import STANDARD_OUTPUT, Output, output_of
-from archlint.common.records import dataclass
 from archlint.engine.configuration.search import Configuration, Configurations, ConfiguredValue, exclusion
 from archlint.files.discovery import repository_root, searched_paths, shown_path
 from archlint.files.errors import UsageError
@@ -61,8 +61,7 @@ def configuration_options[F: Callable[..., Any]](function: F) -> F:
     return function
 
 
-@dataclass(frozen=True, slots=True)
-class Setting:
+class Setting(Struct, frozen=True):
     """A setting's value and its source. `stated` is only set if it comes from a configuration file."""
 
     value: Any

@@ -9,9 +9,9 @@ from pathlib import Path
 from typing import Any
 
 import click
+from msgspec.structs import replace
 
 from archlint.cli.output import to_stderr
-from archlint.common.records import replace
 from archlint.engine import exit_codes
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.paths import with_slashes

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import closest_name
-from archlint.common.records import replace
 from archlint.files.errors import UsageError
 from archlint.files.shell import shell_words
 lazy from archlint.cli.settings import nearest, technologies_of

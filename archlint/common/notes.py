@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 SETUP = "setup"
 """The kind of a note on how the run is set up, whatever it checks. No limit on the number of notes hides one."""
 
 
-@dataclass(frozen=True, slots=True)
-class Note:
+class Note(Struct, frozen=True):
     """A message with its place. `line` and `column` are 0 if the note has none.
 
     `kind` and `subjects` identify a note across revisions, so they hold no counts or line numbers.

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.losses import domains_in_use
 from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.cascades.transitions import fullest_after
-from archlint.common.records import dataclass
 from archlint.engine.request import Request
 from archlint.queries.bottlenecks import RESOURCES
 from archlint.queries.bottlenecks.all_limits import all_limits
@@ -17,8 +18,7 @@ MULTIPLES = (10.0, 1e4)
 """The multiples of the peak up to which a bottleneck is searched, in turn. The smallest machine may be nearly idle."""
 
 
-@dataclass(frozen=True, slots=True)
-class Bottleneck:
+class Bottleneck(Struct, frozen=True):
     """The first component to saturate, and the multiple of peak load at which it does."""
 
     part: str

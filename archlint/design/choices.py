@@ -6,8 +6,9 @@ import itertools
 import math
 from collections.abc import Iterator
 
+from msgspec import Struct
+
 from archlint.common.phrases import counted
-from archlint.common.records import dataclass
 from archlint.design.clouds import CLOUDS, MEMORYDB, RDS_CLUSTER, Broker, Store
 from archlint.design.requirements import Requirements
 from archlint.design.workload import Workload
@@ -17,8 +18,7 @@ MAX_FUNCTIONS_RATE = 300.0
 """Requests a second up to which functions are tried."""
 
 
-@dataclass(frozen=True, slots=True)
-class RegionLayout:
+class RegionLayout(Struct, frozen=True):
     """The regions of a design and the names of all their zones. All regions serve, and the first one leads."""
 
     regions: tuple[str, ...]
@@ -57,8 +57,7 @@ class RegionLayout:
 READS = {"store": "no cache", "replicas": "read replicas", "cache": "a cache", "both": "a cache and read replicas"}
 
 
-@dataclass(frozen=True, slots=True)
-class KeyHandling:
+class KeyHandling(Struct, frozen=True):
     """How a design handles a declared busiest key. The store and the cache divide it into `split` keys.
 
     With `sized_for_hot_key`, shards are sized for it, and a topic that it would fill does not place its messages by
@@ -74,8 +73,7 @@ _UNSPLIT = (KeyHandling("nothing special for the busiest key"), KeyHandling("roo
 _SPLITS = tuple(KeyHandling("a split of the busiest key", True, parts) for parts in (10, 100, 1000, 10_000))
 
 
-@dataclass(frozen=True, slots=True)
-class Choice:
+class Choice(Struct, frozen=True):
     """One design, before it is sized. `reads` is a key of `READS`.
 
     `has_home_regions`: each record has one region that serves it. `edge`: a CDN gets all reads first. `serverless`:

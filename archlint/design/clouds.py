@@ -6,13 +6,13 @@ import math
 from collections.abc import Collection, Mapping
 from typing import Literal
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
 
 ANY_REGIONS = 99
 
 
-@dataclass(frozen=True, slots=True)
-class Store:
+class Store(Struct, frozen=True):
     """A kind of store. It takes `writes` at the `leader` of a shard, by a `majority` of all copies, or `anywhere`.
 
     `care`: the share of an engineer that it takes; none where its provider runs it. `regions`: the most that it spans.
@@ -86,8 +86,7 @@ class Store:
         return any(name in names for name in self.names)
 
 
-@dataclass(frozen=True, slots=True)
-class Product:
+class Product(Struct, frozen=True):
     """A cloud product. `machines` are its sizes, `care` the share of an engineer it takes, `settings` those it needs.
 
     `billed_as` is its name in the price list, if that is not its technology.
@@ -109,8 +108,7 @@ class Product:
         return self.billed_as or self.technology
 
 
-@dataclass(frozen=True, slots=True)
-class Broker:
+class Broker(Struct, frozen=True):
     """A queue that is paid by use and takes `max_rate` messages a second, or a log on `machines`."""
 
     name: str
@@ -133,8 +131,7 @@ class Broker:
         return self.technology
 
 
-@dataclass(frozen=True, slots=True)
-class Cloud:
+class Cloud(Struct, frozen=True):
     """The products of one provider.
 
     In the name of a machine, `*` or an empty part between dots means all sizes.

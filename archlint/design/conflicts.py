@@ -7,8 +7,10 @@ from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from functools import reduce
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.phrases import counted
-from archlint.common.records import dataclass, replace
 from archlint.design.quantities import exact, exact_share, money, rounded_duration, rounded_up, written, written_share
 from archlint.design.requirements import Requirements
 from archlint.design.search import Search
@@ -16,8 +18,7 @@ from archlint.design.search import Search
 Searching = Callable[[Requirements], Search]
 
 
-@dataclass(frozen=True, slots=True)
-class Clash:
+class Clash(Struct, frozen=True):
     """Constraints that cannot be met together. Without any one of `named`, `within` has a design.
 
     `others` take part, but dropping one of them alone does not help, because another constraint asks for the same.

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.design.sizing import FleetSize, ceil_to_multiple, count_to_survive_loss
 
 CATCHING_UP = 1.5
 """Consumers are this many times faster than messages arrive, so that they catch up after an outage."""
 
 
-@dataclass(frozen=True, slots=True)
-class ConsumerGroup:
+class ConsumerGroup(Struct, frozen=True):
     """The consumers of `topic`. `rate`: the most messages a second. `time`: mean seconds for one message.
 
     The messages of a `batch` are handled together. `failure_domains` are the zones or regions, of which one may be

@@ -7,8 +7,9 @@ from bisect import bisect_left
 from collections.abc import Callable, Iterator
 from functools import cache, cached_property
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
-from archlint.common.records import dataclass
 from archlint.design.drafting.fields import Fields
 from archlint.design.quantities import exact_share
 from archlint.engine.registration import load_registry
@@ -34,8 +35,7 @@ _SHARES = tuple(digits / 10**places for places in range(11, 2, -1) for digits in
 """All shares with three digits from a billionth to below 100%, in rising order."""
 
 
-@dataclass(frozen=True, slots=True)
-class KeyFinding:
+class KeyFinding(Struct, frozen=True):
     """A finding from `archlint check` on a component (`part`), caused by its busiest key.
 
     `is_doubtful` means it is unknown whether a limit is exceeded: the key is too hot for one row, but may span many.
@@ -47,8 +47,7 @@ class KeyFinding:
     is_doubtful: bool
 
 
-@dataclass(frozen=True, slots=True)
-class BusiestKey:
+class BusiestKey(Struct, frozen=True):
     """A design's partition key. `stated` is the busiest key's share of requests, as set in the requirements.
 
     `archlint check` reports nothing for that key up to the share `most`. `above` is the finding just beyond it. `paths`

@@ -6,8 +6,9 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Literal
 
+from msgspec import Struct
+
 from archlint.common.phrases import closest_name, did_you_mean
-from archlint.common.records import dataclass
 from archlint.design.clouds import CLOUDS
 from archlint.knowledge.blocks.names import CAPABILITIES
 from archlint.knowledge.planning.places import known_regions, region_of
@@ -23,8 +24,7 @@ _SIMILARITY = 0.75
 """How like a known word a word must be to get it as a suggestion."""
 
 
-@dataclass(frozen=True, slots=True)
-class RequirementKey:
+class RequirementKey(Struct, frozen=True):
     """What a key accepts and means. `worst` is the end of a range that counts; `words` are the allowed values."""
 
     kind: Kind

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Literal
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.design.offers import Offers
 from archlint.design.quantities import written
 
 
-@dataclass(frozen=True, slots=True)
-class Measurement:
+class Measurement(Struct, frozen=True):
     """A capacity that the owners should measure. `capacity` is its technology, what it serves, and the unit.
 
     Most are asked for as a time, because people know times better than the rates of a vCPU.

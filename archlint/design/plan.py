@@ -7,7 +7,9 @@ from bisect import bisect_left
 from collections.abc import Iterator
 from functools import cache
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.time_units import MONTH
 from archlint.design.choices import Choice, RegionLayout
 from archlint.design.clouds import Cloud
@@ -74,8 +76,7 @@ LOG_ARCHIVE_LAG = 300.0
 """Seconds of writes that a restore from the copied log loses."""
 
 
-@dataclass(frozen=True, slots=True)
-class Plan:
+class Plan(Struct, frozen=True):
     """All sizes of a design. `write` and `read` are the latencies of the store as the farthest region sees them.
 
     `worker` handles the message of each write, `retrier` calls external services from the queue, `gateway` holds

@@ -6,10 +6,11 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.common.phrases import listed, listed_names
-from archlint.common.records import dataclass
 from archlint.design.assumed import unmarked
 from archlint.design.drafting.fields import Fields
 from archlint.design.plan import Plan
@@ -21,8 +22,7 @@ from archlint.manifest.text.tree import TreeCopy, value_at
 from archlint.queries.obligations.guarantees import guarantees
 
 
-@dataclass(frozen=True, slots=True)
-class Practice:
+class Practice(Struct, frozen=True):
     """Work that the team must do if the manifest has a field at `route` whose parent mapping passes `applies`.
 
     `instruction` may use the fields of the first such mapping, and `{parts}`: what they all belong to or lead to.
@@ -37,8 +37,7 @@ class Practice:
     applies: Callable[[Fields], bool] = lambda _: True
 
 
-@dataclass(frozen=True, slots=True)
-class ToBuild:
+class ToBuild(Struct, frozen=True):
     """Something the team must implement, which the manifest declares at `paths`.
 
     `availability_without` is the expected availability without it, if that misses the SLO. `breaks` lists the required

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.phrases import counted
-from archlint.common.records import dataclass, replace
 from archlint.common.time_units import MONTH
 from archlint.design.drafting.messages import partitions
 from archlint.design.measurements import MEASUREMENTS
@@ -17,8 +19,7 @@ from archlint.design.scoring import misses_without_analysis
 from archlint.design.workload import GROWTH_MONTHS, KNOWN_DOMAINS, Assumption, Workload, objective_of, workload_of
 
 
-@dataclass(frozen=True, slots=True)
-class SizingCase:
+class SizingCase(Struct, frozen=True):
     """The same design if the answer is `value`: the resized component, approximate USD per month and missed targets."""
 
     value: str
@@ -27,8 +28,7 @@ class SizingCase:
     misses: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class Unanswered:
+class Unanswered(Struct, frozen=True):
     """A capacity that only the owners can know. `sized_for` is assumed until the requirements set `key`."""
 
     key: str
@@ -37,8 +37,7 @@ class Unanswered:
     ends: tuple[SizingCase, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class RequirementQuestion:
+class RequirementQuestion(Struct, frozen=True):
     """A question that the user answers by setting `keys` in the requirements."""
 
     keys: tuple[str, ...]

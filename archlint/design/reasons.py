@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import Struct
+
 from archlint.common.phrases import counted, listed_names
-from archlint.common.records import dataclass
 from archlint.design.capabilities import IN_CODE
 from archlint.design.consumers import ConsumerGroup
 from archlint.design.drafting.messages import drops_key, partitions
@@ -26,8 +27,7 @@ from archlint.design.storage import (
 from archlint.design.workload import COMPRESSION, Workload
 
 
-@dataclass(frozen=True, slots=True)
-class DesignChoice:
+class DesignChoice(Struct, frozen=True):
     """One design decision, such as locations, datastore, load balancer or sizing, and the reason for it."""
 
     kind: str

@@ -6,7 +6,9 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.design.clouds import CLOUDS, Store
 from archlint.design.keys import FIELDS, parameter_in, problems_in, values_of
 from archlint.design.latencies import MAX_QUERIES
@@ -17,8 +19,7 @@ from archlint.manifest.text.problems import Problem
 from archlint.manifest.text.reader import Document, read
 
 
-@dataclass(frozen=True, slots=True)
-class External:
+class External(Struct, frozen=True):
     name: str
     latency_p99: float | None = None
     availability: float | None = None
@@ -31,8 +32,7 @@ class External:
         return self.latency_p99 or 0.25
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Requirements:
+class Requirements(Struct, frozen=True, kw_only=True):
     """The requirements in canonical units. A field is None or empty if it is not set.
 
     If `reads` is set, `peak` is the rate of writes.

@@ -8,7 +8,9 @@ from functools import cache, reduce
 from itertools import islice
 from typing import Literal
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.design.assumed import assumed_values, unmarked, with_origins
 from archlint.design.bottlenecks import Bottleneck, bottleneck
 from archlint.design.budget import egress_cost
@@ -48,8 +50,7 @@ from archlint.queries.cost_change import Bill, bill_of
 from archlint.queries.slo import objectives
 
 
-@dataclass(frozen=True, slots=True)
-class AssumedValue:
+class AssumedValue(Struct, frozen=True):
     """An assumed value in the manifest, with its path and source."""
 
     path: str
@@ -57,8 +58,7 @@ class AssumedValue:
     source: str
 
 
-@dataclass(frozen=True, slots=True)
-class Rejected:
+class Rejected(Struct, frozen=True):
     """A rejected option and the reason, including the deciding number."""
 
     kind: str
@@ -66,8 +66,7 @@ class Rejected:
     reason: str
 
 
-@dataclass(frozen=True, slots=True)
-class Proposal:
+class Proposal(Struct, frozen=True):
     """A design. `cost` is USD per month, including operations staff (`people`). `weight` counts things to operate."""
 
     parts: tuple[DesignChoice, ...]
@@ -84,8 +83,7 @@ class Proposal:
         return self._at_slas
 
 
-@dataclass(frozen=True, slots=True)
-class NearMiss:
+class NearMiss(Struct, frozen=True):
     """A cheaper design ruled out only by assumed values, with the targets it `misses` and what to `measure`."""
 
     proposal: Proposal
@@ -93,8 +91,7 @@ class NearMiss:
     measure: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class Conflict:
+class Conflict(Struct, frozen=True):
     """One constraint in the smallest set that can't be met together. `asked` is its required value."""
 
     constraint: str
@@ -107,16 +104,14 @@ class Conflict:
         return split_route(self.constraint)[0]
 
 
-@dataclass(frozen=True, slots=True)
-class Billed:
+class Billed(Struct, frozen=True):
     """The cost of a component, or of data transfer (`transfer`), in USD per month."""
 
     part: str
     cost: float
 
 
-@dataclass(frozen=True, slots=True)
-class Design:
+class Design(Struct, frozen=True):
     """The result of `archlint design`. `manifest` is empty if no design that was tried meets the constraints.
 
     In that case, `conflict` lists the conflicting constraints. Those in `beside` contribute, but dropping one alone

@@ -6,11 +6,13 @@ import datetime
 import math
 from collections.abc import Iterator
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.flow_availability import Availability
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.partitions.busiest_units import with_other_keys
-from archlint.common.records import dataclass, replace
 from archlint.common.time_units import YEAR
 from archlint.design.capabilities import why_not_provided
 from archlint.design.clouds import MEMORYDB
@@ -39,8 +41,7 @@ ONE_ZONE_SLA, FUNCTIONS_SLA = 0.999, 0.9995
 """The highest availability that a provider's SLA gives for anything in one zone, and for functions."""
 
 
-@dataclass(frozen=True, slots=True)
-class DesignScore:
+class DesignScore(Struct, frozen=True):
     """The numbers by which designs are compared.
 
     USD a month including staff, the lowest availability of a flow, p99 in seconds, and the number of things to operate.
@@ -61,8 +62,7 @@ class DesignScore:
         return self.usd, float(f"{1 - self.availability:.1e}"), float(f"{self.p99:.1e}"), float(self.weight)
 
 
-@dataclass(frozen=True, slots=True)
-class Miss:
+class Miss(Struct, frozen=True):
     """A constraint that a plan does not meet. `reason` says by how much, in words.
 
     `assumed_ratio` is the value divided by its limit, if the value is assumed. An SLA or a price is not assumed.

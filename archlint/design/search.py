@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.pareto import front
-from archlint.common.records import dataclass
 from archlint.design.choices import Choice, choices, why_unfit
 from archlint.design.plan import Plan, Planner
 from archlint.design.quantities import money
@@ -25,8 +26,7 @@ from archlint.design.scoring import (
 from archlint.design.workload import workload_of
 
 
-@dataclass(frozen=True, slots=True)
-class ScoredPlan:
+class ScoredPlan(Struct, frozen=True):
     plan: Plan
     score: DesignScore
 

@@ -12,8 +12,9 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.load.partitions.busiest_units import with_other_keys
-from archlint.common.records import dataclass
 from archlint.design.quantities import rounded_up, two_digits
 from archlint.knowledge.planning.price import Price
 from archlint.knowledge.planning.rates import sustained_vcpu
@@ -32,8 +33,7 @@ MAX_BUSY = 0.69
 """The highest utilisation of a store: above 70%, bursts have to wait (LAW130)."""
 
 
-@dataclass(frozen=True, slots=True)
-class FleetSize:
+class FleetSize(Struct, frozen=True):
     """A fleet that scales from `fewest` to `count` machines of one type. One serves `each` requests per second."""
 
     machine: Price
@@ -68,8 +68,7 @@ def count_after_loss(count: int, groups: int) -> int:
     return count if groups <= 1 else count - ceil_to_multiple(count / groups)
 
 
-@dataclass(frozen=True, slots=True)
-class Spread:
+class Spread(Struct, frozen=True):
     """At least `least` instances over `places` zones, in `groups` failure domains of which one may be lost."""
 
     groups: int
@@ -112,8 +111,7 @@ def functions(name: str, rate: float, service_time: float) -> FleetSize:
     return FleetSize(machine, count, count, instance_rate)
 
 
-@dataclass(frozen=True, slots=True)
-class Demand:
+class Demand(Struct, frozen=True):
     """What a store is sized for: operations a second, bytes, the share of these in memory, and the fewest shards.
 
     `of_one_key` is the share of the operations that one shard gets for a single key.
@@ -135,8 +133,7 @@ class Demand:
         return max(even, shards_for_others / left_for_others)
 
 
-@dataclass(frozen=True, slots=True)
-class StoreSize:
+class StoreSize(Struct, frozen=True):
     """`shards` of `copies` nodes each. `reads` and `writes`: what the whole store serves; `disk`: bytes of a node."""
 
     machine: Price | None

@@ -6,7 +6,8 @@ import math
 from collections.abc import Iterable, Iterator
 from functools import lru_cache, partial
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.common.time_units import DAY, MONTH
 from archlint.design.choices import Choice, RegionLayout, may_run_on_one_node, request_units
 from archlint.design.clouds import MEMORYDB, RDS_CLUSTER, Broker, Store

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Literal
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.parts import Own
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.common.phrases import counted, listed_names
-from archlint.common.records import dataclass
 from archlint.design.bottlenecks import Bottleneck, bottleneck_after_loss
 from archlint.design.budget import budget_obligation
 from archlint.design.capabilities import IN_CODE, how_provided
@@ -65,8 +66,7 @@ CHECKS: Mapping[str, tuple[str, ...]] = {
 """The checks that verify a constraint."""
 
 
-@dataclass(frozen=True, slots=True)
-class RequirementVerdict:
+class RequirementVerdict(Struct, frozen=True):
     """The result for a requirement: `met`, `missed`, or `open` if it couldn't be checked.
 
     `assumes` lists the assumed values it depends on. With an `obligation`, the design supports the requirement, but the

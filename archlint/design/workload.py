@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass, replace
 from archlint.design.measurements import MEASUREMENTS
 from archlint.design.offers import Offers
 from archlint.design.quantities import amount
@@ -72,8 +74,7 @@ HIGH, VERY_HIGH = 0.999, 0.9999
 YCSB = "YCSB, Cooper et al., 2010"
 
 
-@dataclass(frozen=True, slots=True)
-class Assumption:
+class Assumption(Struct, frozen=True):
     """An unset requirement: `of` is its key, with the assumed value as text and its source."""
 
     of: str
@@ -81,8 +82,7 @@ class Assumption:
     source: str
 
 
-@dataclass(frozen=True, slots=True)
-class Workload:
+class Workload(Struct, frozen=True):
     """Rates a second at peak, `surge` the factor that must be survived, sizes in bytes.
 
     `data` and `record_size` are what the database gets. Object storage gets `files`, of `file_size` bytes each, and

@@ -10,7 +10,8 @@ import os
 import re
 from functools import cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.quantities import seconds_of
 from archlint.importers.importing import Imported
 from archlint.knowledge.languages import is_source_code
@@ -24,8 +25,7 @@ _NUMBER = re.compile(r"[0-9]{1,15}(?:\.[0-9]{1,9})?")
 _LIBRARY_NAMES = {"threads": "capacity.concurrency"}
 
 
-@dataclass(frozen=True, slots=True)
-class CitedField:
+class CitedField(Struct, frozen=True):
     """The `file` that a manifest cites for the `value` at `path`. `origin` adds the line, if that is known."""
 
     path: Path

@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.data import FinishedDraft
 from archlint.manifest.defaults import default_path
 from archlint.manifest.field_paths import format_route
@@ -30,8 +31,7 @@ _RARELY_DRAFTED = ("clients", "externals", "networks")
 """Sections that manifests often have and sources seldom do: a component that is missing there is no drift."""
 
 
-@dataclass(frozen=True, slots=True)
-class Drift:
+class Drift(Struct, frozen=True):
     """One difference. `stated` and `found` are the values as both sides write them, where there are values.
 
     `place` is in the manifest, of the nearest thing that stands there; `origin` in the source, None where it has

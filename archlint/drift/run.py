@@ -7,7 +7,9 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.drift.comparison import Drift, compare
 from archlint.drift.copies import live_manifest_drift, no_longer_stated
 from archlint.engine.live.joining import JoinedManifest, fit_draft_to_manifest
@@ -33,8 +35,7 @@ class InvalidManifestError(Exception):
         self.lines = tuple(lines)
 
 
-@dataclass(slots=True)
-class DriftResult:
+class DriftResult(Struct):
     """The drift of a manifest, by its name, and the import of the files that it was compared with, if any."""
 
     manifest: str

@@ -9,7 +9,8 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.editing.edits import Edit
 from archlint.editing.insertion import Insertions
 from archlint.editing.removal import removals
@@ -28,8 +29,7 @@ _NOT_IN_THE_TREE = re.compile(r"#|\bx-")
 """Matches the start of a comment or an `x-` block, which rewriting a value would lose."""
 
 
-@dataclass(frozen=True, slots=True)
-class QuickFix:
+class QuickFix(Struct, frozen=True):
     """One alternative of a Fix, as changes to the text of a manifest."""
 
     title: str

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.discovery import Source
 from archlint.manifest.text.decoding import decode, encoded_like
 from archlint.manifest.text.problems import On, Path, Place
@@ -12,8 +13,7 @@ from archlint.manifest.text.reader import Document
 from archlint.manifest.text.spans import Lines
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Edit:
+class Edit(Struct, frozen=True, order=True):
     """Replace the characters of a file from `start` to before `end` with `text`."""
 
     file: str

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.editing.edits import Edit, with_edits
 from archlint.files.discovery import UNNAMED_INPUT, Source
 from archlint.files.tree import Tree

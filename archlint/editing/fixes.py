@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.notes import Note
 from archlint.common.phrases import counted
-from archlint.common.records import dataclass, replace
 from archlint.editing.comment_edits import ignore_removal
 from archlint.editing.copies import without_copies
 from archlint.editing.edits import Edit, with_edits
@@ -39,8 +41,7 @@ _MAX_ROUNDS = 12
 """A removed ignore may set a copy free, and a removed copy may leave an ignore unused."""
 
 
-@dataclass(frozen=True, slots=True)
-class Fix:
+class Fix(Struct, frozen=True):
     """An automatic fix. `place` is the place of the finding that it removes."""
 
     title: str
@@ -48,8 +49,7 @@ class Fix:
     edit: Edit
 
 
-@dataclass(frozen=True, slots=True)
-class Removal:
+class Removal(Struct, frozen=True):
     """A file before and after a fix that deletes text. `what` names that text, such as "unused ignores"."""
 
     what: str

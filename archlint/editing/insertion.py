@@ -7,7 +7,8 @@ import re
 from functools import lru_cache
 from typing import Any
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.drafting.writing import INDENT_STEP, origin_comment, render
 from archlint.manifest.text.comments import MARK
@@ -33,8 +34,7 @@ _Piece = tuple[int, int, str]
 """An insertion as (index, nesting depth, text). At the same index, deeper pieces come first."""
 
 
-@dataclass(slots=True)
-class _Braces:
+class _Braces(Struct):
     """A collection in braces or brackets, from `start` to before `end`, and what is put into it.
 
     `first` is where its first child begins and `last` where its last one ends; None where it is empty.

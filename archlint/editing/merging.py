@@ -8,7 +8,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.editing.fitting import fit
 from archlint.editing.insertion import Insertions
 from archlint.importers.drafting.data import FinishedDraft
@@ -28,8 +29,7 @@ class MergeError(Exception):
     """The manifest cannot be added to safely; the message says why."""
 
 
-@dataclass(slots=True)
-class MergeResult:
+class MergeResult(Struct):
     """The manifest with what was added, and the routes that aliases bring in or share, which were left out."""
 
     text: str

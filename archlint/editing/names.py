@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.editing.edits import span_of_word
 from archlint.manifest.field_paths import item_of
 from archlint.manifest.layers import MISREAD
@@ -22,8 +23,7 @@ _SECTIONS |= dict.fromkeys(COMPONENT_SECTIONS, "component")
 _START_OF_ROUTE = re.compile(r"(\w+)(?:\.|\[\"?)([\w-]+|(?<=\")[\w.-]+)(?:\"?\])?(?:\.topics(?:\.|\[\"?)([\w-]+))?")
 
 
-@dataclass(frozen=True, slots=True)
-class Symbol:
+class Symbol(Struct, frozen=True):
     """What a name means. A topic is a component named `broker/topic`."""
 
     system: str
@@ -31,8 +31,7 @@ class Symbol:
     name: str
 
 
-@dataclass(frozen=True, slots=True)
-class Occurrence:
+class Occurrence(Struct, frozen=True):
     """One use or definition of a name, from `start` to before `end`. For a topic, only the part after the broker."""
 
     symbol: Symbol

@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.editing.answer_text import with_answers_written
 from archlint.editing.typo_fixes import without_typos
 from archlint.engine.findings.results import Question
@@ -29,8 +31,7 @@ _LINE_BREAK = re.compile(r"\A(?:\r\n|\r|\n)")
 _ONLY_COMMENTS = re.compile(r"\A(?>(?:\s*+#[^\r\n]*+)+)\s*+\Z")
 
 
-@dataclass(frozen=True, slots=True)
-class Recording:
+class Recording(Struct, frozen=True):
     """What `--fix` does with the `parts` pasted into `document`.
 
     `rest` is the manifest without them, `unanswered` also has its typos corrected, and `answered` also has the

@@ -9,7 +9,8 @@ from contextlib import suppress
 from functools import cached_property, lru_cache
 from pathlib import Path
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.editing import values
 from archlint.editing.edits import Edit, edited
 from archlint.editing.figures import hover_lines

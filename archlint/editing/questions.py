@@ -6,7 +6,9 @@ import datetime
 import re
 from collections.abc import Iterable
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.linting import check_linked, load_catalogue
 from archlint.engine.registration import load_registry
@@ -31,8 +33,7 @@ _SIMPLE_ROUTE = re.compile(r"([a-z]+)\.[A-Za-z0-9_-]+\.((?!topics\.|operations\.
 _ITEMS = re.compile(rf"\b({'|'.join(_LISTS)})(?:\.\*)?\.")
 
 
-@dataclass(frozen=True, slots=True)
-class Question:
+class Question(Struct, frozen=True):
     """An unset field. `components` are those that lack it, and `unlocks` counts the evaluations that need it.
 
     `route` is where to set it, with `*` for names if several components need it. `field` is the end of that route, as
@@ -46,8 +47,7 @@ class Question:
     unlocks: int
 
 
-@dataclass(slots=True)
-class _FieldDemand:
+class _FieldDemand(Struct):
     """The checks and components that need one field of one kind of component."""
 
     name: str

@@ -8,11 +8,11 @@ from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 
 from lsprotocol import types
+from msgspec.structs import replace
 from pygls.exceptions import JsonRpcException
 from pygls.lsp.server import LanguageServer
 from pygls.uris import from_fs_path, to_fs_path
 
-from archlint.common.records import replace
 from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import Edit
 from archlint.editing.names import Occurrence

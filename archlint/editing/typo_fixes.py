@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.editing.corrections import edit_for
 from archlint.editing.edits import Edit, with_edits
 from archlint.editing.reading_back import loses_nothing
@@ -25,8 +26,7 @@ _MAX_ROUNDS = 100
 """A correction may reveal the next error, and of edits that overlap, a round makes one."""
 
 
-@dataclass(slots=True)
-class Typo:
+class Typo(Struct):
     """One edit of the text, with the corrections that it makes and the places of the errors that it removes.
 
     An edit under an anchor makes one correction for each alias.
@@ -37,8 +37,7 @@ class Typo:
     places: list[Place] = field(default_factory=list)
 
 
-@dataclass(frozen=True, slots=True)
-class Proofread:
+class Proofread(Struct, frozen=True):
     """A manifest as it is written, its errors, and the edits for those that have one right answer."""
 
     source: Source

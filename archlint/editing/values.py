@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.editing.insertion import Insertions, indent_step
 from archlint.editing.merging import verified
 from archlint.importers.drafting.data import FinishedDraft
@@ -18,8 +19,7 @@ from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.text.writing import as_json, flow
 
 
-@dataclass(frozen=True, slots=True)
-class EditedManifest:
+class EditedManifest(Struct, frozen=True):
     """An edited manifest. `left_out` are the paths that weren't written, because an alias supplies or shares them."""
 
     manifest: Loaded

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.notes import Note
-from archlint.common.records import replace
 from archlint.engine.findings.other_systems import ACCEPTED
 from archlint.files.discovery import Source, repository_paths
 from archlint.files.starter import is_starter

@@ -6,9 +6,10 @@ from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from functools import cache, partial
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.common.notes import Note
-from archlint.common.records import replace
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.results import Report
 from archlint.engine.findings.scope import group_by_system

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
-from archlint.common.records import dataclass
 from archlint.engine.configuration.settings import CommandLine, SettingsFinder, fits_registry
 from archlint.engine.findings.results import Report
 from archlint.engine.linting import load_and_link
@@ -19,8 +20,7 @@ from archlint.engine.teams.reading import read_with_others
 from archlint.engine.texts import read_sources
 
 
-@dataclass(frozen=True, slots=True)
-class LoadedWorkspace:
+class LoadedWorkspace(Struct, frozen=True):
     """The systems of a run. `mistakes` is a report of their manifest errors (MAN001 to MAN006), and may be empty."""
 
     analyses: Analyses

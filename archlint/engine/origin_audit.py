@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import get_args
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.code_notes import CitingValue, CodeNote, CodeNoteKind, OriginAudit, WatchedValue
 from archlint.files.discovery import Source, shown_path
 from archlint.manifest.field_paths import format_route

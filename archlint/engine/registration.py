@@ -6,7 +6,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from types import ModuleType
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.engine.findings.results import Fault
 from archlint.engine.registry.plugins import (
@@ -78,8 +79,7 @@ _TEST_ENTRY_POINT = EntryPoint("", "", "test", "")
 _NO_OWNERS: Mapping[str, EntryPoint] = {}
 
 
-@dataclass(frozen=True, slots=True)
-class PluginContents:
+class PluginContents(Struct, frozen=True):
     """What one plugin defines: checks by their code, and `x-` blocks by their name."""
 
     checks: dict[str, Check] = field(default_factory=dict)

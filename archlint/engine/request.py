@@ -7,7 +7,10 @@ import os
 from pathlib import Path
 from typing import Any
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct, field
+from msgspec.structs import replace
+
+from archlint.common.records import compare_without
 from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystems
 from archlint.engine.registry.selection import Layer, split_selectors, validate_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
@@ -27,8 +30,7 @@ STAND_IN_MANIFEST = b"archlint: 1\nfrom: auto\n"
 """The live manifest that a run with `--from` uses. It declares nothing, and is in no file."""
 
 
-@dataclass(frozen=True, slots=True)
-class FromFiles:
+class FromFiles(Struct, frozen=True):
     """The deployment files and options that `--from` and `--with` ask for."""
 
     asked: tuple[SourceRequest, ...]
@@ -36,8 +38,7 @@ class FromFiles:
     choice: Choice
 
 
-@dataclass(slots=True)
-class Imports:
+class Imports(Struct):
     """The deployment files that were read so far. All copies of a request share this, so nothing is read twice."""
 
     by_question: dict[tuple[FromFiles, Tree], Imported] = field(default_factory=dict)
@@ -49,8 +50,7 @@ class Imports:
     """If false, a manifest is joined with what was last read for it. An editor reads no files at a keystroke."""
 
 
-@dataclass(frozen=True, slots=True)
-class Side:
+class Side(Struct, frozen=True):
     """How to read one revision of a comparison, so that its report is comparable with the other's."""
 
     revision: Revision | None = None
@@ -86,8 +86,8 @@ class Side:
 NO_COMPARISON = Side()
 
 
-@dataclass(frozen=True, slots=True)
-class Request:
+@compare_without("imports")
+class Request(Struct, frozen=True):
     """The input and the options for checking one revision.
 
     `today` is the date that ages and horizons count from. `baseline` is a file, `technologies` are folders, and
@@ -133,7 +133,7 @@ class Request:
     """The other teams' systems, once they are read."""
     from_files: FromFiles | None = None
     environment: str | None = None
-    imports: Imports = field(default_factory=Imports, compare=False)
+    imports: Imports = field(default_factory=Imports)
     stand_in: Source | None = None
     tree: Tree = DISK
     side: Side = NO_COMPARISON

@@ -6,8 +6,9 @@ import os
 from collections.abc import Sequence
 from functools import partial
 
+from msgspec.structs import replace
+
 from archlint.common.notes import Note
-from archlint.common.records import replace
 from archlint.engine.findings.other_systems import NO_OTHERS
 from archlint.engine.finishing import with_any_accepted_risks, with_locations, with_setup_notes
 from archlint.engine.fixes.stage import with_tried_fixes

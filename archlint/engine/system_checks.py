@@ -7,10 +7,11 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import cached_property, partial
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.memo import remembering
 from archlint.analysis.requests.paths import with_callers
-from archlint.common.records import replace
 from archlint.engine.findings.priority import count_dependants, reach
 from archlint.engine.findings.results import Fault
 from archlint.engine.running.outcomes import Outcomes, Raised, in_fixed_order

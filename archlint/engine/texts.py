@@ -6,7 +6,8 @@ from collections.abc import Iterable
 from functools import lru_cache
 from pathlib import Path
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.other_systems import DRAFTED
 from archlint.engine.findings.results import Fault
 from archlint.engine.live.drafts import Drafts

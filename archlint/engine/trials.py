@@ -12,9 +12,11 @@ from datetime import date
 from functools import cache, partial
 from operator import attrgetter
 
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.filling import read_settings
-from archlint.common.records import dataclass, field, replace
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.reporting.building import RunInput
 from archlint.engine.running.worse import Effect
@@ -54,8 +56,7 @@ class Trials[Edit: Hashable]:
         return Effect(self.findings(tuple(edits)), before, self._is_worse, attrgetter("fingerprint"))
 
 
-@dataclass(frozen=True, slots=True)
-class LinkedManifests:
+class LinkedManifests(Struct, frozen=True):
     """The manifests of a run as linked systems, with their analyses."""
 
     files: list[Loaded]
@@ -90,8 +91,7 @@ class LinkedManifests:
         )
 
 
-@dataclass(frozen=True, slots=True)
-class TrialScope:
+class TrialScope(Struct, frozen=True):
     """The checks of a trial, and the elements that its change affects. It reports only warnings and errors."""
 
     codes: Container[str]

@@ -8,7 +8,8 @@ from collections.abc import Iterable, Sequence
 from itertools import accumulate
 from pathlib import Path
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.discovery import READ_AT_MOST, SUFFIXES, Source, display_name, is_discovered
 from archlint.files.gitignore import Exclusion, Rules, TrackedExclusion
 from archlint.files.revision import Revision
@@ -44,8 +45,7 @@ def _path_from_root(place: str, root: Path) -> str:
     return "" if relative == "." else relative
 
 
-@dataclass(frozen=True, slots=True)
-class _Search:
+class _Search(Struct, frozen=True):
     """Which files of a commit are read: `places` themselves, and what discovery finds below `folders`."""
 
     root: Path

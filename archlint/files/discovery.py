@@ -8,7 +8,8 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
 from pathlib import Path
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.boundary import GIT, contains, is_second_worktree, reject_link_out, root_of, why_outside
 from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
@@ -25,8 +26,7 @@ STANDARD_INPUT = "-"
 UNNAMED_INPUT = "<stdin>"
 
 
-@dataclass(frozen=True, slots=True)
-class Source:
+class Source(Struct, frozen=True):
     """One manifest's bytes under the name that reports use (a relative path with forward slashes)."""
 
     name: str

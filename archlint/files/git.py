@@ -9,7 +9,8 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
 from pathlib import Path
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.errors import UsageError
 
 _HOOK_VARIABLES = frozenset({"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_PREFIX"})
@@ -36,8 +37,7 @@ LINK, SUBMODULE = "120000", "160000"
 FETCH_ALL = "fetch the full history with `git fetch --unshallow`, or `fetch-depth: 0` in GitHub Actions"
 
 
-@dataclass(frozen=True, slots=True)
-class Blob:
+class Blob(Struct, frozen=True):
     """A file of a commit: its path from the root, its mode (LINK, SUBMODULE or a file's), and its object id."""
 
     path: str
@@ -45,16 +45,14 @@ class Blob:
     id: str
 
 
-@dataclass(frozen=True, slots=True)
-class Index:
+class Index(Struct, frozen=True):
     """The entries of the index that the disk does not show: submodules, and what a sparse checkout has `skipped`."""
 
     submodules: list[Blob]
     skipped: list[Blob]
 
 
-@dataclass(frozen=True, slots=True)
-class Repository:
+class Repository(Struct, frozen=True):
     """A repository with a working tree, whose root is `root` (links resolved).
 
     `index` is the file that a commit is being made from, where that is not the usual one.

@@ -9,7 +9,8 @@ import os
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.paths import decode_paths
 from archlint.files.tree import DISK
 
@@ -25,8 +26,7 @@ _BACKSLASH_BEFORE_NAME = re.compile(r"\\(?=\w)")
 _BACKSLASH_THAT_MAY_SEPARATE = re.compile(r"\\(?![\[\]!# ])")
 
 
-@dataclass(frozen=True, slots=True)
-class Pattern:
+class Pattern(Struct, frozen=True):
     """One line of a `.gitignore`. A `negated` pattern includes again what an earlier line excluded."""
 
     regex: re.Pattern[str]
@@ -34,8 +34,7 @@ class Pattern:
     folders_only: bool
 
 
-@dataclass(frozen=True, slots=True)
-class Rules:
+class Rules(Struct, frozen=True):
     """Patterns, and the absolute folder that they are relative to."""
 
     folder: str

@@ -6,7 +6,9 @@ import os
 from collections.abc import Iterator, Sequence
 from functools import cache, partial
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.files.boundary import contains
 from archlint.files.discovery import READ_AT_MOST, Source, is_manifest
 from archlint.files.live_manifests import has_from_none, is_live, paths_in_from
@@ -14,8 +16,7 @@ from archlint.knowledge.words import word_list
 lazy from archlint.files.revision import Revision
 
 
-@dataclass(frozen=True, slots=True)
-class InputSplit:
+class InputSplit(Struct, frozen=True):
     """The `folders` to search for deployment files, and what the base's `from` takes away. All paths are real."""
 
     folders: tuple[str, ...]

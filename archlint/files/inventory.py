@@ -6,7 +6,9 @@ import re
 from collections.abc import Iterable, Sequence, Set
 from typing import Literal
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 lazy from archlint.files.gitignore import Rules
 
 Role = Literal[
@@ -38,8 +40,7 @@ def is_excluded_part(part: str, exclude: Iterable[Rules]) -> bool:
     return False
 
 
-@dataclass(frozen=True, slots=True)
-class Entry:
+class Entry(Struct, frozen=True):
     """One file, or one folder that is a unit, such as a chart. `form` is what people call it: `Helm chart`."""
 
     path: str
@@ -61,8 +62,7 @@ class Entry:
     """For an unread entry: whether it is only a value that the pipeline supplies, so it hides no object."""
 
 
-@dataclass(frozen=True, slots=True)
-class UnreadPart:
+class UnreadPart(Struct, frozen=True):
     """A part that may run, store or protect something in production. Several of one type may share an `entry`."""
 
     entry: Entry
@@ -75,8 +75,7 @@ class UnreadPart:
         return part_id(self.declared_in, self.name, self.key)
 
 
-@dataclass(frozen=True, slots=True)
-class UnreadInput:
+class UnreadInput(Struct, frozen=True):
     """A file or folder that feeds a part of production which was not read. `path` is absolute, without links."""
 
     path: str
@@ -107,8 +106,7 @@ class UnreadInput:
         return not self.lines or not lines.isdisjoint(self.lines)
 
 
-@dataclass(frozen=True, slots=True)
-class Variant:
+class Variant(Struct, frozen=True):
     """A folder that counts as a production, with its files for a further production, such as `values-prod-us.yaml`."""
 
     folder: str
@@ -119,8 +117,7 @@ class Variant:
         return f"{self.folder}/{self.environment}"
 
 
-@dataclass(frozen=True, slots=True)
-class Productions:
+class Productions(Struct, frozen=True):
     """The regions or clusters of one system. An audit reads the `first`, whose name may be empty."""
 
     first: str
@@ -138,8 +135,7 @@ class Productions:
         return name in self.others or any(variant.name == name for variant in self.variants)
 
 
-@dataclass(frozen=True, slots=True)
-class UnreadProductions:
+class UnreadProductions(Struct, frozen=True):
     """The production environments of one system that an audit left out, although the user didn't deselect them.
 
     All names are values for `--env`. `read` is the one that the audit did read, or empty if that has no name.
@@ -155,8 +151,7 @@ class UnreadProductions:
         return (self.read, *self.names) if self.read else self.names
 
 
-@dataclass(frozen=True, slots=True)
-class EnvironmentPair:
+class EnvironmentPair(Struct, frozen=True):
     """The production environment that a system reads in the base and in the head. `names` are all that it has.
 
     A revision without this environment has None. An empty name means the one that an audit reads. `manifests` are the
@@ -175,8 +170,7 @@ class EnvironmentPair:
         return self.head or self.base or ""
 
 
-@dataclass(frozen=True, slots=True)
-class Contents:
+class Contents(Struct, frozen=True):
     """The result of searching a repository.
 
     `environments` were read and `other_environments` were not. Both are spelt as in the repository.

@@ -10,7 +10,8 @@ from hashlib import sha256
 from unicodedata import normalize
 from zlib import crc32
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.links import may_name_a_folder, target_in_text
 from archlint.files.tree import Tree
 
@@ -27,8 +28,7 @@ def name_bucket(name: str) -> str:
     return f"{crc32(normalize('NFC', name).casefold().encode(errors='replace')) % 0x10000:04x}"
 
 
-@dataclass(frozen=True, slots=True)
-class _Walk:
+class _Walk(Struct, frozen=True):
     """The files below a folder. `paths` are in the same order, with forward slashes."""
 
     files: list[ListedName]

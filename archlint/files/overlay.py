@@ -8,25 +8,23 @@ import unicodedata
 from collections.abc import Callable, Mapping
 from pathlib import PurePath
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.tree import DISK, Kind, Tree
 
 _MAX_LINKS = 40
 
 
-@dataclass(frozen=True, slots=True)
-class Link:
+class Link(Struct, frozen=True):
     target: str
 
 
-@dataclass(frozen=True, slots=True)
-class File:
+class File(Struct, frozen=True):
     read: Callable[[int], bytes]
     """Takes the maximum number of bytes to return, or -1 for all."""
 
 
-@dataclass(frozen=True, slots=True)
-class Folder:
+class Folder(Struct, frozen=True):
     """A folder with the entries that the disk has there, and the replaced nodes below it."""
 
 

@@ -6,7 +6,8 @@ import os
 import posixpath
 from collections.abc import Collection, Iterable, Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.blobs import BlobReader, node_of, parent_folders
 from archlint.files.checkout import Checkout
 from archlint.files.discovery import is_discovered
@@ -17,8 +18,7 @@ _FILES_IN_BATCH = 256
 _CONFIGURATIONS = ("archlint.toml", ".archlint-baseline.json")
 
 
-@dataclass(frozen=True, slots=True)
-class SparseFiles:
+class SparseFiles(Struct, frozen=True):
     """What is not checked out: `nodes` by absolute path, and the paths of git that a partial clone has not fetched."""
 
     nodes: dict[str, Node]

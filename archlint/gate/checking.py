@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from functools import partial
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.session import check_revision
 from archlint.engine.suppression.admission import Admission, Admits, admit_all
 from archlint.files.discovery import Source

@@ -6,9 +6,10 @@ from collections.abc import Collection, Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from archlint.common.notes import Note
 from archlint.common.phrases import listed_names
-from archlint.common.records import replace
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.finishing import with_any_accepted_risks
 from archlint.engine.fixes.stage import try_advised_values

@@ -6,7 +6,8 @@ from collections.abc import Callable, Sequence
 from functools import cache, cached_property
 from typing import Final, Generic, TypeVar
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.files.discovery import Source, shown_path
 from archlint.gate.diff.lines import ChangedFile
 from archlint.gate.request import DEFAULT_OPTIONS, GateOptions

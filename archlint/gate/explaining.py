@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import FindingRemark, ReportedFinding, with_first_remarks
 from archlint.gate.deciding.reasons import documented_risks_of
 from archlint.plugin import WARNING

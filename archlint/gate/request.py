@@ -5,15 +5,16 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 lazy from archlint.common.notes import Note
 lazy from archlint.engine.request import Request
 lazy from archlint.files.input_split import InputSplit
 lazy from archlint.files.revision import Revision
 
 
-@dataclass(frozen=True, slots=True)
-class GateOptions:
+class GateOptions(Struct, frozen=True):
     """How two revisions are compared. The engine, which checks each of them, never sees these."""
 
     allow_new_ignores: bool = False
@@ -33,8 +34,7 @@ class GateOptions:
 DEFAULT_OPTIONS = GateOptions()
 
 
-@dataclass(frozen=True, slots=True)
-class GateRequest:
+class GateRequest(Struct, frozen=True):
     """The engine's request for the head, which names the base revision, and the options of the comparison."""
 
     head: Request

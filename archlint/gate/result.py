@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import (
     Caution,
     DatedWaiver,
@@ -47,8 +49,7 @@ class ChangeSummary(NamedTuple):
     base_notes: frozenset[Note] = frozenset()
 
 
-@dataclass(frozen=True, slots=True)
-class EnvironmentResult:
+class EnvironmentResult(Struct, frozen=True):
     """What a change does to one environment. The snapshots name its files, even if it shares `change` with another."""
 
     change: RevisionPair

@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.notes import Note
-from archlint.common.records import replace
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.finishing import with_locations, with_setup_notes

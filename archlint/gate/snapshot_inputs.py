@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.request import Request
 from archlint.engine.teams.reading import read_with_others
 from archlint.files.base_manifests import read_base_manifests

@@ -6,7 +6,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Report, ReportedFinding, Suppressed, UncheckedFinding
 from archlint.engine.reporting.causes import distinct_findings

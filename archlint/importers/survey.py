@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence, Set
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.inventory import Contents
 from archlint.files.reads import Recording
 from archlint.files.tree import Tree
@@ -23,8 +24,7 @@ from archlint.production.parts import Origin
 _SOURCES_OF_OBJECTS = frozenset({"kubernetes", "helm", "kustomize", "istio"})
 
 
-@dataclass(frozen=True, slots=True)
-class Surveyed:
+class Surveyed(Struct, frozen=True):
     """One production at one revision. `deployed` spells out its objects, and the values of its releases."""
 
     contents: Contents

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Literal, get_args
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.source import Confidence, Provenance, Source
 
 Element = Literal[
@@ -15,8 +16,7 @@ Element = Literal[
 ELEMENTS: tuple[str, ...] = get_args(Element)
 
 
-@dataclass(frozen=True, slots=True)
-class Law:
+class Law(Struct, frozen=True):
     id: str
     name: str
     statement: str
@@ -45,8 +45,7 @@ def spelled(name: str) -> str:
     return "-".join(name.lower().replace("'", "").replace("\u2019", "").split())
 
 
-@dataclass(frozen=True, slots=True)
-class Estimate:
+class Estimate(Struct, frozen=True):
     """A value with the range that its sources span; recovery in seconds, failures per year."""
 
     low: float
@@ -58,8 +57,7 @@ class Estimate:
     note: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class FailureRate:
+class FailureRate(Struct, frozen=True):
     """How often one element of a kind fails in a year and how long one failure lasts."""
 
     element: Element

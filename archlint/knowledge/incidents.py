@@ -9,14 +9,14 @@ import datetime
 from functools import cache
 from pathlib import Path
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.parsing import parse, rows_of
 
 TABLE = Path(__file__).with_name("incidents.tsv")
 
 
-@dataclass(frozen=True, slots=True)
-class Incident:
+class Incident(Struct, frozen=True):
     """`component` is what the cause was in, as the manifest names it.
 
     `unseen` says why no manifest shows the cause; then there is no `code` and no `component`.

@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from functools import cache
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.knowledge.parsing import rows_of
 
 NO_WORDS = "-"
@@ -19,8 +21,7 @@ YES_OR_NO = "If not, write `{1}`. If so:"
 _SAME_AS = "="
 
 
-@dataclass(frozen=True, slots=True)
-class FieldQuestion:
+class FieldQuestion(Struct, frozen=True):
     """The words for one field. `found` says where the answer is usually found.
 
     `kind` identifies the question whatever its wording. Several fields may share one.
@@ -59,8 +60,7 @@ class FieldQuestion:
         return f"{question[:1].upper()}{question[1:]} {self.at_stake()}"
 
 
-@dataclass(frozen=True, slots=True)
-class JointQuestion:
+class JointQuestion(Struct, frozen=True):
     """Asks for one fact of several components, whose `{names}` are joined by the `conjunction`.
 
     One that `is_asked_once` leaves the screen as soon as any component has an answer.
@@ -73,8 +73,7 @@ class JointQuestion:
     is_routine: bool
 
 
-@dataclass(frozen=True, slots=True)
-class SharedQuestion:
+class SharedQuestion(Struct, frozen=True):
     """The wording for several questions of these `kinds`. It names no component, because the answer lines do."""
 
     text: str
@@ -85,8 +84,7 @@ RISKS = ("duplicates", "single point", "partition")
 """The topics that archlint is installed for: their questions come first."""
 
 
-@dataclass(frozen=True, slots=True)
-class OrdinaryAnswer:
+class OrdinaryAnswer(Struct, frozen=True):
     """What many teams would answer for a field of some kinds of element, as YAML, and the checks that read it.
 
     It is tried where one of these checks missed the field, or always; with `technologies`, only on those.

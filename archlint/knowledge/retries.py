@@ -7,7 +7,8 @@ from enum import StrEnum
 from functools import cache
 from pathlib import Path
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.reading import CatalogueFile, Record
 
 _PROVIDER_LISTS = ("key_in_params", "own_methods", "repeatable", "lookups", "balances", "full_amounts")
@@ -25,8 +26,7 @@ class ErrorCause(StrEnum):
     OTHER = "other"
 
 
-@dataclass(frozen=True, slots=True)
-class PaymentMethod:
+class PaymentMethod(Struct, frozen=True):
     """A method that moves money again if it is repeated.
 
     It may only do so with the argument `only_with`, which can be passed at `position` too, or if the argument
@@ -41,8 +41,7 @@ class PaymentMethod:
     position: int
 
 
-@dataclass(frozen=True, slots=True, eq=False)
-class PaymentProvider:
+class PaymentProvider(Struct, frozen=True, eq=False):
     """An SDK, whose `id` is its technology. Its `key` is in a separate argument, except in `key_in_params` languages.
 
     `repeatable` methods need no key. `lookups` can show an earlier payment, and `balances` shrink with each payment.
@@ -63,8 +62,7 @@ class PaymentProvider:
     source: str
 
 
-@dataclass(frozen=True, slots=True)
-class KnownError:
+class KnownError(Struct, frozen=True):
     """An error `of` a provider, of `http` clients or of a method. `only` and `unless` list languages."""
 
     of: tuple[str, ...]
@@ -75,8 +73,7 @@ class KnownError:
     source: str
 
 
-@dataclass(frozen=True, slots=True, eq=False)
-class RetryLibrary:
+class RetryLibrary(Struct, frozen=True, eq=False):
     """A job queue, or a wrapper that retries a function. An option is an argument's name or position, or a call.
 
     A job's option that none of these lists has is unknown.
@@ -146,8 +143,7 @@ class RetryLibrary:
         return *self.attempts, *self.retries, *self.deadlines, *self.caps
 
 
-@dataclass(frozen=True, slots=True)
-class RetryFacts:
+class RetryFacts(Struct, frozen=True):
     providers: tuple[PaymentProvider, ...]
     errors: tuple[KnownError, ...]
     statuses: Mapping[str, tuple[str, ...]]

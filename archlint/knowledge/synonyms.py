@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from functools import cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.parsing import rows_of
 
 _EMPTY = "-"
@@ -14,8 +15,7 @@ _STORES = ("datastores", "caches", "brokers")
 _GROUPS = {"store": _STORES, "component": (*_STORES, "services", "externals", "networks", "jobs")}
 
 
-@dataclass(frozen=True, slots=True)
-class Synonym:
+class Synonym(Struct, frozen=True):
     """One row of `synonyms.tsv`, whose head describes the columns. Without a route it has only a note."""
 
     kinds: tuple[str, ...]

@@ -6,14 +6,14 @@ import re
 from functools import cache
 from pathlib import Path
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.reading import CatalogueFile, Record
 
 _SEPARATORS_AND_QUOTES = re.compile(r"[-_\s'\"`]")
 
 
-@dataclass(frozen=True, slots=True)
-class Term:
+class Term(Struct, frozen=True):
     """One entry of `terms.yaml`, whose header describes the fields."""
 
     id: str

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.languages import is_source_code, language_of
 from archlint.manifest.defaults import merge_defaults
 from archlint.manifest.origins import ORIGINS, elements_with_origins, place_of_origin, values_named
@@ -24,8 +25,7 @@ _FIRST_PLACE = re.compile(rf"(?:^read[:,]?(?: from| in)?|, by|^ ?from) `?(?P<fil
 PLACE = re.compile(rf"""(?<![^\s,;`"'(])(?P<file>[^\s:,;`"'(][^\s:,;`"']{{0,300}}+){_LINES}""")
 
 
-@dataclass(frozen=True, slots=True)
-class CodeCitation:
+class CodeCitation(Struct, frozen=True):
     """The lines `first` to `last` of a file, counted from 1 when the citation was written.
 
     `definition` names the function or constant that has the value.
@@ -57,8 +57,7 @@ class CodeCitation:
         return f"{named} (code {self.fingerprint})" if self.fingerprint else named
 
 
-@dataclass(frozen=True, slots=True)
-class CitedValue:
+class CitedValue(Struct, frozen=True):
     """One citation in the origin `text`, at the indexes `start` to `end`. The origin covers the values at `paths`.
 
     `holder` and `route` say where the origin is under `origins`. For a `# from` comment, `comment_line` is its line,

@@ -5,7 +5,9 @@ This imports the models; `validation` comes here only with a manifest that is no
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.manifest.corrections.corrector import Corrector
 from archlint.manifest.corrections.lines import with_fix_of_split, with_fixes
 from archlint.manifest.corrections.slots import MANIFEST
@@ -16,8 +18,7 @@ from archlint.manifest.text.problems import Correction, Path, Problem
 from archlint.manifest.text.reader import Document
 
 
-@dataclass(frozen=True, slots=True)
-class Diagnosis:
+class Diagnosis(Struct, frozen=True):
     """The problems in the order of the text, and the manifest as it would be without them.
 
     `is_complete` is false where there were too many to correct.

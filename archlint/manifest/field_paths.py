@@ -14,8 +14,9 @@ from collections.abc import Container, Iterator, Sequence
 from functools import lru_cache
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.common.phrases import closest_name
-from archlint.common.records import dataclass
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import NAMING
 lazy from archlint.manifest.text.credentials import holds_credentials
@@ -44,8 +45,7 @@ class FieldPathError(Exception):
         self.column = column
 
 
-@dataclass(frozen=True, slots=True)
-class FieldPathStep:
+class FieldPathStep(Struct, frozen=True):
     """One step of a route: a name, an index, or (neither) any name.
 
     `bracketed` names are items of a list, or keys; `twin` counts items of one name from 1. `quoted` is
@@ -74,8 +74,7 @@ class FieldPathStep:
         return f"[{_quote(self.name) if self.quoted else _bracket_name(self.name)}{twin}]"
 
 
-@dataclass(frozen=True, slots=True)
-class RouteItem:
+class RouteItem(Struct, frozen=True):
     """A list item in a route. For `services.web.calls[db#2].timeout`, `step` is `calls[db#2]` and `name` is `db`."""
 
     list_key: str

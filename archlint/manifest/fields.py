@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from datetime import date
 from typing import Annotated, Any, Literal, TypeVar, get_args, get_origin
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 # pydantic would import the plug-ins of every installed distribution into this process.
 os.environ["PYDANTIC_DISABLE_PLUGINS"] = "__all__"
@@ -44,8 +44,7 @@ def _as_pydantic_error(error: ValueError) -> PydanticCustomError:
     return validation_error(str(error), UNIT_ERROR if getattr(error, "kind", None) == "unit" else VALUE_ERROR)
 
 
-@dataclass(frozen=True, slots=True)
-class Quantity:
+class Quantity(Struct, frozen=True):
     """Annotation: a quantity of one dimension, or of the first of several that reads it."""
 
     dimensions: tuple[Dimension, ...]
@@ -73,16 +72,14 @@ class Quantity:
         return {"anyOf": arms, "examples": [units.example(self.dimensions[0])]}
 
 
-@dataclass(frozen=True, slots=True)
-class Whole(Quantity):
+class Whole(Quantity, frozen=True):
     """Annotation: a whole number, read as an int."""
 
     def read(self, value: object) -> int:
         return readings.whole(value, self.least)
 
 
-@dataclass(frozen=True, slots=True)
-class CountOrShare(Quantity):
+class CountOrShare(Quantity, frozen=True):
     """Annotation: a count of instances (an int) or a percentage of them (a Share)."""
 
     def read(self, value: object) -> int | Share:
@@ -90,8 +87,7 @@ class CountOrShare(Quantity):
         return readings.count_or_share(value, self.worst, share_dimension)
 
 
-@dataclass(frozen=True, slots=True)
-class OrUnbounded(Quantity):
+class OrUnbounded(Quantity, frozen=True):
     """Annotation: a quantity, or a `word` that is read as infinity."""
 
     word: str = "unbounded"
@@ -144,8 +140,7 @@ Figure = Annotated[float, Quantity(_ANY_DIMENSION)]
 FigureFloor = Annotated[float, Quantity(_ANY_DIMENSION, "low")]
 
 
-@dataclass(frozen=True, slots=True)
-class Text:
+class Text(Struct, frozen=True):
     """Annotation: text that matches a pattern; `what` says in words what it takes."""
 
     pattern: str
@@ -176,8 +171,7 @@ Name = Annotated[
 ]
 
 
-@dataclass(frozen=True, slots=True)
-class TextOrNumber(Text):
+class TextOrNumber(Text, frozen=True):
     """Annotation: such a text, or a whole number, which is read as its digits."""
 
     def __get_pydantic_core_schema__(self, source: object, handler: GetCoreSchemaHandler) -> CoreSchema:

@@ -8,7 +8,8 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Literal, NamedTuple
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.common.time_units import DAY, HOUR, MINUTE, MONTH, WEEK, YEAR
 
 Dimension = Literal[
@@ -60,8 +61,7 @@ class Unit(NamedTuple):
     factor: float
 
 
-@dataclass(frozen=True, slots=True)
-class Grammar:
+class Grammar(Struct, frozen=True):
     """How one dimension is written."""
 
     noun: str

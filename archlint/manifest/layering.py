@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, Protocol
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.manifest.field_paths import format_route, item_name, target_holder, targets_of_link
 from archlint.manifest.layers import DEPLOYED, FROM, MISREAD, CopiedValue, Layers
 from archlint.manifest.matching import DraftNode, Matching, components_of

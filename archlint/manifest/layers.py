@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.manifest.text.problems import Path
 
 FROM = "from"
@@ -13,8 +14,7 @@ MISREAD = "misread"
 ELSEWHERE = "elsewhere"
 
 
-@dataclass(frozen=True, slots=True)
-class CopiedValue:
+class CopiedValue(Struct, frozen=True):
     """A value set by both the manifest and the files, as written. They only differ where the files take precedence.
 
     `path` is in the joined tree, `written` in the manifest. `by` leads to the files' value: to `path`, or to a setting.
@@ -31,8 +31,7 @@ class CopiedValue:
     misread: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class Orphan:
+class Orphan(Struct, frozen=True):
     """A component of the manifest whose `name` the files do not have. `near` are similar names that they have."""
 
     path: Path
@@ -41,8 +40,7 @@ class Orphan:
     is_left_out: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Deployment:
+class Deployment(Struct, frozen=True):
     """The format and the resource type that deploy a component, and whether a Kubernetes operator runs it."""
 
     format: str
@@ -50,8 +48,7 @@ class Deployment:
     is_operated: bool
 
 
-@dataclass(frozen=True, slots=True)
-class DeployedNames:
+class DeployedNames(Struct, frozen=True):
     """What a component is called where it runs. A name is empty if the deployment files don't determine it."""
 
     name: str = ""
@@ -61,8 +58,7 @@ class DeployedNames:
     is_scaled_by_keda: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Layers:
+class Layers(Struct, frozen=True):
     """Where the values of a joined document came from.
 
     `drafted` maps each path of the joined tree that the files contribute to its path in the draft. `origins` has the

@@ -9,7 +9,8 @@ from decimal import Decimal
 from functools import partial
 from typing import Any
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.manifest.manifest import Manifest
 from archlint.manifest.scaling import scale_loads
 from archlint.manifest.text.reader import Document

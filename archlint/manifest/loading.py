@@ -6,7 +6,9 @@ import re
 from collections.abc import Sequence
 from itertools import pairwise
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.manifest.manifest import Manifest, reads_files
 from archlint.manifest.text.problems import Path, Place, Problem, Related
 from archlint.manifest.text.reader import Document, read
@@ -26,8 +28,7 @@ _MAX_ADDED_QUOTES = 10
 _UNREADABLE_CODES = ("MAN001", "MAN006")
 
 
-@dataclass(frozen=True, slots=True)
-class Loaded:
+class Loaded(Struct, frozen=True):
     """One file. `document.data` is what the file sets with the assumptions applied, before its defaults.
 
     Every problem has its place. `unmatched` holds the options that changed nothing in this file: an error of

@@ -9,7 +9,8 @@ from __future__ import annotations
 from datetime import date
 from typing import Any
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 lazy from archlint.manifest.models.changes import ChangeSpec
 lazy from archlint.manifest.models.components.brokers import BrokerSpec
 lazy from archlint.manifest.models.components.caches import CacheSpec
@@ -33,8 +34,7 @@ lazy from archlint.manifest.models.verification import VerificationSpec
 lazy from archlint.manifest.models.waivers import WaiverSpec
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Manifest:
+class Manifest(Struct, frozen=True, kw_only=True):
     """One file's values in canonical units, with its defaults applied. Mappings keep the file's order."""
 
     archlint: int

@@ -7,7 +7,9 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import Any
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.manifest.defaults import merge_defaults
 from archlint.manifest.field_paths import FieldPathError, FieldPathStep, format_route, parse_route, resolve_all
 from archlint.manifest.text.problems import Path
@@ -30,8 +32,7 @@ _MAX_REMOVAL_ROUNDS = 4
 """A mapping that is invalid without a removed value is removed too, and so may its parent be."""
 
 
-@dataclass(frozen=True, slots=True)
-class ValueOrigin:
+class ValueOrigin(Struct, frozen=True):
     """Where the value at `path` comes from. `text` begins with `read`, `default`, `measured` or `estimated`."""
 
     path: Path

@@ -7,7 +7,8 @@ from collections.abc import Sequence
 from typing import Any
 lazy from decimal import Decimal
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.manifest.defaults import supplied_by
 from archlint.manifest.field_paths import (
     ELEMENT_NAME,
@@ -49,8 +50,7 @@ class OtherSystemError(OverrideError):
     """An option that names another system than that of the manifest."""
 
 
-@dataclass(frozen=True, slots=True)
-class Assignment:
+class Assignment(Struct, frozen=True):
     """One `--set`: the value is plain data, or REMOVE."""
 
     text: str
@@ -69,16 +69,14 @@ class Assignment:
         return any(part.any for part in self.route)
 
 
-@dataclass(frozen=True, slots=True)
-class Overrides:
+class Overrides(Struct, frozen=True):
     """The assumptions of a run. Loads are scaled first, so a value from `--set` is checked as given."""
 
     assignments: tuple[Assignment, ...] = ()
     scale_load: Decimal | None = None
 
 
-@dataclass(slots=True)
-class Applied:
+class Applied(Struct):
     """A changed copy of a tree. `changed` holds each path that an option changed, and that option."""
 
     data: dict[str, Any]

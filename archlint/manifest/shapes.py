@@ -8,16 +8,15 @@ from __future__ import annotations
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin
 
+from msgspec import Struct
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
-from archlint.common.records import dataclass
 from archlint.manifest.models import SECTIONS, load
 from archlint.manifest.text.problems import Path
 
 
-@dataclass(frozen=True, slots=True)
-class Arm:
+class Arm(Struct, frozen=True):
     """One alternative of a field: a model, `dict[...]`, `list[...]`, `Literal[...]` or a scalar type."""
 
     type: Any

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from msgspec import Struct
+
 from archlint.common.phrases import listed_fields
-from archlint.common.records import dataclass
 from archlint.production.parts import Origin
 
 
-@dataclass(frozen=True, slots=True)
-class LostPart:
+class LostPart(Struct, frozen=True):
     """A file or folder that is no longer read. `vanished` lists what only the base revision has.
 
     `is_rejected` means that the tool which deploys it fails on it too.
@@ -24,8 +24,7 @@ class LostPart:
     vanished: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class OriginsLine:
+class OriginsLine(Struct, frozen=True):
     """A line that sets an origin when it is pasted at the end of `manifest`."""
 
     text: str
@@ -42,8 +41,7 @@ def how_to_paste(lines: Sequence[OriginsLine]) -> str:
     return f"paste {', '.join(places)}, and run `archlint check --fix`"
 
 
-@dataclass(frozen=True, slots=True)
-class LessStated:
+class LessStated(Struct, frozen=True):
     """A manifest that states less than before.
 
     `hidden` are the findings that the base revision's facts would give, worst first. If the same change adds these

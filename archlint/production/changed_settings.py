@@ -6,7 +6,9 @@ import re
 from collections.abc import Container, Iterator, Sequence
 from functools import cache, cached_property
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct
+
+from archlint.common.records import compare_without
 from archlint.knowledge.parsing import rows_of
 from archlint.production.changes import Revisions
 from archlint.production.embedded_settings import embedded_edits
@@ -26,13 +28,13 @@ _CHANGES_WITH_EACH_RELEASE = re.compile(r"[._](image|tag|version|checksum\w*|cha
 _HEALTH_CHECK_FIELD = "health_check"
 
 
-@dataclass(frozen=True, slots=True)
-class Setting:
+@compare_without("origin")
+class Setting(Struct, frozen=True):
     """A single value in a deployment file. `path` is in dotted snake case."""
 
     path: str
     value: str
-    origin: Origin = field(compare=False)
+    origin: Origin
 
     def has_word(self, pattern: str) -> bool:
         """Return whether the pattern matches whole words of the path, which dots and underscores separate."""

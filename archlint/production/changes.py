@@ -7,7 +7,9 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from functools import cache, cached_property
 from typing import Generic, TypeVar
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.production.certainty import Guess
 from archlint.production.identity import KUBERNETES, TERRAFORM, Address, trail, without_image_tag
 from archlint.production.inputs import PIN, Inputs
@@ -23,8 +25,7 @@ lazy from archlint.production.workloads import Workload
 T = TypeVar("T", bound=Object | Resource | Inputs, covariant=True)
 
 
-@dataclass(frozen=True, slots=True)
-class Change(Generic[T]):
+class Change(Struct, Generic[T], frozen=True):
     """An object or resource before and after a change. `before` is None if it is new, and `after` if it is removed.
 
     `is_renamed` means that it is logically the same thing, but the deploy tool deletes one and creates another.

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from typing import Literal
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.parts import Origin, Part
 
 Path = tuple[str, ...]
@@ -22,8 +23,7 @@ Version 0.1 drafted it so, and its baselines have these names.
 """
 
 
-@dataclass(frozen=True, slots=True)
-class ChartValue:
+class ChartValue(Struct, frozen=True):
     """A key of the values of a release, as far down as the templates of its chart tell keys apart."""
 
     path: tuple[str, ...]
@@ -35,8 +35,7 @@ class ChartValue:
     has_switch: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class RenderedChart:
+class RenderedChart(Struct, frozen=True):
     """A rendered release with its values and the paths that its templates read.
 
     `layers` are the values that the team can change, the lowest first. `values` are all layers merged over `defaults`.

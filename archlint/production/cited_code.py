@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Literal
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.blind_spots import OriginsLine
 from archlint.production.parts import Origin
 
@@ -13,8 +14,7 @@ Protection = Literal["verified", "watched", "contradicted", "lost"]
 """How far a citation protects its value, from best to worst."""
 
 
-@dataclass(frozen=True, slots=True)
-class Stake:
+class Stake(Struct, frozen=True):
     """The worst new finding that a trial shows. `message` is empty if it may quote a secret.
 
     If it is about repeated work, `duplicate` is a clause that says what may happen twice.
@@ -26,8 +26,7 @@ class Stake:
     duplicate: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class ChangedCode:
+class ChangedCode(Struct, frozen=True):
     """Cited code whose safeguard is cut, or whose number is replaced, while the manifest still declares it.
 
     `values` name the cited values, which are declared at `declared_at`. `settings` are the manifest values that the
@@ -49,8 +48,7 @@ class ChangedCode:
     value_lines: tuple[OriginsLine, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class UncitedPayment:
+class UncitedPayment(Struct, frozen=True):
     """A payment without an idempotency key, or any write whose key is `renewed_at` a line inside its retry.
 
     `citation` is its `FILE:LINE`, or empty unless its manifest cites code. `does` describes a payment, and `key` is its

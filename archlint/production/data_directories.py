@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.identity import Address
 from archlint.production.parts import Origin
 
 
-@dataclass(frozen=True, slots=True)
-class DataDirectory:
+class DataDirectory(Struct, frozen=True):
     """The directory that up to `servers` instances of a workload open. `folder` is its path within the `volume`.
 
     `scope` is where the volume's name is unique. `overlapping_deploy` is the setting with which a new instance starts

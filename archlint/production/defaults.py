@@ -6,14 +6,14 @@ import re
 from collections.abc import Sequence
 from functools import cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.parsing import rows_of
 lazy from archlint.knowledge.catalogue import catalogue_with
 lazy from archlint.production.safeguards import path_of
 
 
-@dataclass(frozen=True, slots=True)
-class AttributeDefault:
+class AttributeDefault(Struct, frozen=True):
     """The default value of an attribute.
 
     With `is_initial`, it only applies if the attribute was never set, because deleting the line keeps the value.

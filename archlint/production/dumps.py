@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.knowledge.parsing import rows_of
 from archlint.production.identity import COMPOSE
 from archlint.production.objects import Object, Objects
@@ -41,8 +43,7 @@ _NO_DATASTORES = ("log group", "key", "key vault", "secret resource", "certifica
 _MACHINES = ("aws_instance", "google_compute_instance", "_virtual_machine")
 
 
-@dataclass(frozen=True, slots=True)
-class BackupJob:
+class BackupJob(Struct, frozen=True):
     """A workload, schedule or plan that takes backups."""
 
     thing: Object | Resource

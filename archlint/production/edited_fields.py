@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.parts import Origin
 
 UNPUBLISHED = "unpublished"
@@ -13,8 +14,7 @@ STOPPED = "stopped"
 """The effect of an edit that leaves the service `owner` at 0 replicas. `shown` names the flows that need it."""
 
 
-@dataclass(frozen=True, slots=True)
-class EditedField:
+class EditedField(Struct, frozen=True):
     """A field that a change weakens, cuts or replaces: that is its `effect`. `name` is the safeguard or the cut.
 
     `text` describes the edit, and `before` is the old value. A deleted field is checked as if it had the value `worst`,

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import datetime
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.fix import Precaution, Remedy
 from archlint.production.identity import Address
 from archlint.production.parts import Origin
 from archlint.system.traits import Trait
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class FileFinding:
+class FileFinding(Struct, frozen=True, kw_only=True):
     """A risk in deployment files. `at` is the location that the first fix changes.
 
     `message`, `summary`, `remedy` and `assumes` work as in `Finding`. Files can contain passwords under any name, so
@@ -47,8 +47,7 @@ class FileFinding:
     """
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class CautionedFinding(FileFinding):
+class CautionedFinding(FileFinding, frozen=True, kw_only=True):
     """A built-in check's finding with more details on its first fix. These aren't part of the plugin API."""
 
     precautions: tuple[Precaution, ...] = ()

@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 lazy from archlint.production.parts import Origin
 
 KUBERNETES, COMPOSE, TERRAFORM, CLOUDFORMATION = "kubernetes", "compose", "terraform", "cloudformation"
@@ -18,8 +20,7 @@ Step = tuple[str, Key]
 _SHORT_COMMIT = 7
 
 
-@dataclass(frozen=True, slots=True)
-class Address:
+class Address(Struct, frozen=True):
     """The identity of a deployed thing.
 
     `scope` is a namespace, a Compose project, the folder of a root module, or the path of a template. Paths start at
@@ -137,8 +138,7 @@ def _is_commit(word: str) -> bool:
     return len(word) >= _SHORT_COMMIT and all(character in "0123456789abcdef" for character in word)
 
 
-@dataclass(frozen=True, slots=True)
-class Move:
+class Move(Struct, frozen=True):
     """A `moved` block of Terraform. Without `new`, it is a `removed` block that does not destroy the resource."""
 
     old: Address

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.parts import Fields, Origin, Part, SourceFile
 
@@ -13,8 +14,7 @@ LOCAL = "."
 """The `url` of a source that is a path in the same revision."""
 
 
-@dataclass(frozen=True, slots=True)
-class Inputs:
+class Inputs(Struct, frozen=True):
     """The values of a release, an unfetched module, a resource of an unknown provider, or a service.
 
     `origin` is what declares it. With `is_rendered`, the objects that follow from the values are known too.
@@ -59,8 +59,7 @@ def pin(
     return Inputs(Address(PIN, *owner), values, origin, is_rendered=is_read or url == LOCAL)
 
 
-@dataclass(frozen=True, slots=True)
-class RootVariables:
+class RootVariables(Struct, frozen=True):
     """The variables of the root module in `folder`: the values that files give, and each declared default."""
 
     folder: str

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Protocol
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.identity import Address
 from archlint.production.parts import Origin
 from archlint.production.traffic import Backend
 
 
-@dataclass(frozen=True, slots=True)
-class Link:
+class Link(Struct, frozen=True):
     """Something that the thing at `user` needs. `user` and `name` identify the link in both revisions."""
 
     user: Address
@@ -20,14 +20,12 @@ class Link:
     origin: Origin
 
 
-@dataclass(frozen=True, slots=True)
-class Consumer:
+class Consumer(Struct, frozen=True):
     name: str
     address: Address
 
 
-@dataclass(frozen=True, slots=True)
-class QueueLink(Link):
+class QueueLink(Link, frozen=True):
     """A topic of the broker `user`, or the background jobs of the application `user`. What is stopped is left out."""
 
     writers: tuple[str, ...]
@@ -37,8 +35,7 @@ class QueueLink(Link):
     """Whether it has a declared `load` but no publisher, so its messages come from outside the manifest."""
 
 
-@dataclass(frozen=True, slots=True)
-class Ports:
+class Ports(Struct, frozen=True):
     """The ports of a target. Without `is_complete`, it may also listen on others."""
 
     numbers: frozenset[int] = frozenset()
@@ -47,8 +44,7 @@ class Ports:
     """Further port numbers that the target's settings mention."""
 
 
-@dataclass(frozen=True, slots=True)
-class AddressLink(Link):
+class AddressLink(Link, frozen=True):
     """An address in the setting `name`. `target` is None where the files define no such host.
 
     `ports` has the declared port, else the usual ones of its protocol; it is empty where the port is not known.
@@ -60,15 +56,13 @@ class AddressLink(Link):
     offered: Ports
 
 
-@dataclass(frozen=True, slots=True)
-class MountLink(Link):
+class MountLink(Link, frozen=True):
     """The folders of a store that outlive its container."""
 
     folders: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class QueueNames(Link):
+class QueueNames(Link, frozen=True):
     """The queues and topics that a workload names in the setting `name`, or uses by its draft."""
 
     component: str

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Sequence
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.production.certainty import GUESS, Guess
 from archlint.production.identity import Address, Move
 from archlint.production.inputs import Inputs, RootVariables
@@ -26,8 +27,7 @@ WAY_THROUGH_CALLS = "x-archlint-calls"
 _IDENTIFIER = re.compile(r"\$\{([^{}]+?)(?:\.(?:id|arn|Arn|key_id|self_link))?\}")
 
 
-@dataclass(frozen=True, slots=True)
-class Impact:
+class Impact(Struct, frozen=True):
     """The role of a thing in the drafted system: the flows that stop without it, and the components that use it."""
 
     flows: tuple[str, ...] = ()
@@ -35,8 +35,7 @@ class Impact:
     has_backup: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Reference:
+class Reference(Struct, frozen=True):
     """A name that `user` is given: a `kind` such as `host` or `ConfigMap`. With `is_found`, the files define it."""
 
     user: Address
@@ -46,8 +45,7 @@ class Reference:
     is_found: bool
 
 
-@dataclass(frozen=True, slots=True)
-class Deletion:
+class Deletion(Struct, frozen=True):
     """A resource that a Terraform plan deletes. With `is_replaced` it is created again, because of the `attributes`."""
 
     resource: Resource
@@ -55,8 +53,7 @@ class Deletion:
     attributes: tuple[str, ...]
 
 
-@dataclass(slots=True)
-class Production:
+class Production(Struct):
     """The objects, resources and programs that one revision deploys to a production environment.
 
     Importers populate it, and checks only read it.

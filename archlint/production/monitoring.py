@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Generic, TypeVar
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.production.resources import Resource
 from archlint.production.values import Value
 lazy from archlint.manifest.models.operations import AlarmSpec
@@ -13,8 +14,7 @@ lazy from archlint.manifest.models.operations import AlarmSpec
 R = TypeVar("R", bound=Resource, covariant=True)
 
 
-@dataclass(frozen=True, slots=True)
-class Series:
+class Series(Struct, frozen=True):
     """One metric of an alarm. `spec` has it in the words of a manifest, and `values` has the same fields in the files.
 
     `dimensions` is None if their names are not known. `named` has the queue or database that a dimension names.
@@ -26,8 +26,7 @@ class Series:
     named: Mapping[str, Resource | None] = field(default_factory=dict)
 
 
-@dataclass(frozen=True, slots=True)
-class Alarm:
+class Alarm(Struct, frozen=True):
     """An alarm of CloudWatch. `managed_keys` has, for each action, the key of its topic if AWS manages that key.
 
     `is_used` means that another resource names the alarm. `scales` means that it triggers a scaling policy.
@@ -40,8 +39,7 @@ class Alarm:
     scales: bool
 
 
-@dataclass(frozen=True, slots=True)
-class Monitoring(Generic[R]):
+class Monitoring(Struct, Generic[R], frozen=True):
     """The alarms of one source, with all its `resources` and its dead letter queues that nothing else uses.
 
     `is_whole` means that no unread file can hold further alarms.

@@ -7,7 +7,9 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct
+
+from archlint.common.records import compare_without
 from archlint.production.certainty import is_certain
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.parts import Origin, Part, SourceFile
@@ -26,8 +28,8 @@ _OPENSHIFT_GROUPS = {"Route": "route", "BuildConfig": "build", "ImageStream": "i
 """Kinds that older files have under `apiVersion: v1`, and their groups."""
 
 
-@dataclass(frozen=True, slots=True)
-class Target:
+@compare_without("_owners")
+class Target(Struct, frozen=True):
     """Where objects are applied. `roots` are the files that the deploy starts from; `cluster` is "" if unnamed.
 
     It is no part of an address: a finding stays accepted when a folder moves, or when another cluster is read.
@@ -35,15 +37,14 @@ class Target:
 
     roots: tuple[str, ...] = ()
     cluster: str = ""
-    _owners: tuple[Object, ...] = field(default=(), compare=False)
+    _owners: tuple[Object, ...] = ()
 
     def is_apart_from(self, other: Target) -> bool:
         """Return whether both targets name a cluster, and these clusters differ."""
         return self.cluster != other.cluster and bool(self.cluster and other.cluster)
 
 
-@dataclass(frozen=True, slots=True)
-class Object:
+class Object(Struct, frozen=True):
     """A Kubernetes object. `kind` is `Kind` for built-in kinds, and `Kind.group` for custom resources."""
 
     part: Part

@@ -13,7 +13,10 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property
 from typing import Any, Self, TypeVar
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
+from archlint.common.records import compare_without
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.spans import Lines
@@ -24,11 +27,11 @@ Entry = tuple[str | int, Any, "SourceFile", Span, Span]
 """What a `Part` is made of: name, value, file, the span to point at and that of the value. For walks of large trees."""
 
 
-@dataclass(frozen=True, slots=True)
-class Unknown:
+@compare_without("gaps")
+class Unknown(Struct, frozen=True):
     """The type of `UNKNOWN`. All unknown values are equal, whatever their `gaps`."""
 
-    gaps: tuple[str, ...] = field(default=(), compare=False)
+    gaps: tuple[str, ...] = ()
 
 
 UNKNOWN = Unknown()
@@ -110,8 +113,8 @@ class SourceFile(ReadOnce, ABC):
         """Return the parsed documents of the file, without empty ones. Raises SourceError."""
 
 
-@dataclass(frozen=True, slots=True)
-class Origin:
+@compare_without("expression")
+class Origin(Struct, frozen=True):
     """The place that a fact of a draft came from. `note` says how it was read, if the place alone does not show that.
 
     `basis` is empty for a fact that was read there. Otherwise it begins with `default of`, `measured` or `estimated`.
@@ -130,7 +133,7 @@ class Origin:
     """A second key that has to change with this one: the maximum of an autoscaler whose bounds are one number."""
     absent_key: str = ""
     """The key that the file leaves out, if the fact follows from that of a single key."""
-    expression: Origin | None = field(default=None, compare=False)
+    expression: Origin | None = None
     """The property that reads the value, if this place is a variable or parameter."""
 
     @property

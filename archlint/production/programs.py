@@ -6,7 +6,8 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Literal
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.knowledge.words import word_set
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
 
@@ -17,8 +18,7 @@ _DEFAULT_REGISTRY = re.compile(r"^(?:(?:index\.|registry-1\.)?docker\.io/)?(?:li
 _COMMIT = re.compile(r":[\w.-]{0,80}?\b[0-9a-f]{7,40}$")
 
 
-@dataclass(frozen=True, slots=True)
-class Value:
+class Value(Struct, frozen=True):
     """A text and its origin. It contains `UNKNOWN_TEXT` for each piece that the files do not show."""
 
     text: str
@@ -37,8 +37,7 @@ class Value:
         return cls(part.text() or "", part.origin)
 
 
-@dataclass(frozen=True, slots=True)
-class Environment:
+class Environment(Struct, frozen=True):
     """The variables of a program. `hidden` says whether a whole Secret or a missing file may set further ones."""
 
     variables: Mapping[str, Value] = field(default_factory=dict)
@@ -59,8 +58,7 @@ class Environment:
         return origin.based_on(f"default of {name} (a Secret may set it)") if self.hidden == "secret" else origin
 
 
-@dataclass(frozen=True, slots=True)
-class Mount:
+class Mount(Struct, frozen=True):
     """A file or folder in the container. `source` is its content, or its path relative to the file of `origin`."""
 
     target: str
@@ -73,8 +71,7 @@ class Mount:
         return _CONFIGURATION.search(self.target) is not None
 
 
-@dataclass(frozen=True, slots=True)
-class Build:
+class Build(Struct, frozen=True):
     """How an image is built. `context` is relative to the file of `origin`, and `dockerfile` to the context.
 
     A `dockerfile` of None is the usual one, and an empty one means that there is none. An empty `context` is the folder
@@ -88,8 +85,7 @@ class Build:
     arguments: Mapping[str, Value] = field(default_factory=dict)
 
 
-@dataclass(frozen=True, slots=True)
-class ImageExpression:
+class ImageExpression(Struct, frozen=True):
     """How a deployment file computes an image. An empty `text` identifies nothing.
 
     With a `place`, the code there names the inputs, and `text` is the scope in which equal names mean equal values.
@@ -104,8 +100,7 @@ def _resolve_nothing(host: str) -> None:
     return None
 
 
-@dataclass(frozen=True, slots=True)
-class Program:
+class Program(Struct, frozen=True):
     """The program that a workload runs, in any deployment format.
 
     `entrypoint` and `command` are None where those of the image apply. `resolve` gives the component of a host.

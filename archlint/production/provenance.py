@@ -9,7 +9,8 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from hashlib import sha256
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceFile
 lazy from archlint.production.safeguards import weakened_safeguard
 
@@ -22,8 +23,7 @@ _MAX_DEFINITIONS = 200
 _TEMPLATE_VARIABLE = re.compile(r"\$\w+")
 
 
-@dataclass(frozen=True, slots=True)
-class Feed:
+class Feed(Struct, frozen=True):
     """An input of an unknown value: a known value, a name or an operation. It is hashed, as it may be sensitive."""
 
     origin: Origin

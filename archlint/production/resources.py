@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.certainty import Guess
 from archlint.production.identity import NOWHERE, Address
 from archlint.production.parts import Origin, Part
 from archlint.production.values import Value
 
 
-@dataclass(slots=True)
-class Resource:
+class Resource(Struct):
     """A cloud resource. `type` is its Terraform type if it has one, and `address.type` is its type in the source.
 
     `label` is its name in the source, and `scope` is its template or module. `is_complete` is true if the source only
@@ -69,7 +69,6 @@ class Resource:
         return all(fields[name] in (None, "", [], {}) for name in written)
 
 
-@dataclass(slots=True)
 class ComposeService(Resource):
     scaling: Part | None = None
     """Its `deploy.replicas`, `container_name` and fixed host `ports`. None in a swarm, which can scale with these."""

@@ -6,8 +6,9 @@ import re
 from collections.abc import Iterable
 from functools import cache, lru_cache
 
+from msgspec import Struct
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass
 from archlint.knowledge.parsing import rows_of
 from archlint.production.certainty import is_certain, is_whole
 from archlint.production.identity import KUBERNETES, Address
@@ -35,8 +36,7 @@ _FLAGS = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class _Row:
+class _Row(Struct, frozen=True):
     """A row of a table: a name, a pattern of paths, and the patterns of the levels before and after."""
 
     name: str

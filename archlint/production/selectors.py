@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.objects import texts_of
 from archlint.production.parts import Part
 
 Labels = Mapping[str, str]
 
 
-@dataclass(frozen=True, slots=True)
-class Requirement:
+class Requirement(Struct, frozen=True):
     """One entry of `matchExpressions`."""
 
     key: str
@@ -30,8 +30,7 @@ class Requirement:
         return self.operator == "In" and labels.get(self.key) in self.values
 
 
-@dataclass(frozen=True, slots=True)
-class Selector:
+class Selector(Struct, frozen=True):
     """Labels that must be there, and further requirements. Without any it selects everything."""
 
     labels: Labels

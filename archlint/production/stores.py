@@ -7,7 +7,8 @@ from collections.abc import Mapping
 from functools import cache
 from itertools import product
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.knowledge.parsing import rows_of
 from archlint.production.identity import TERRAFORM, Address
 
@@ -17,8 +18,7 @@ _STORE_TYPE_OF_OTHER_PROVIDER = re.compile(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class ValueRule:
+class ValueRule(Struct, frozen=True):
     """A row of knowledge/replacing_values.tsv, for one attribute."""
 
     attribute: str
@@ -39,8 +39,7 @@ def _is_lower(version: str, other: str) -> bool:
     return next((int(first) < int(second) for first, second in pairs if int(first) != int(second)), False)
 
 
-@dataclass(frozen=True, slots=True)
-class Store:
+class Store(Struct, frozen=True):
     """A row of knowledge/stores.tsv and of replacements.tsv. Attributes have dots between their blocks."""
 
     kind: str

@@ -10,16 +10,17 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cached_property
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass, replace
 from archlint.knowledge.words import word_set
 from archlint.production.identity import Address
 
 Sources = frozenset[Address]
 
 
-@dataclass(frozen=True, slots=True)
-class Backend:
+class Backend(Struct, frozen=True):
     """A service in one revision, or one of its versions, with the sources of its traffic."""
 
     address: Address
@@ -43,8 +44,7 @@ class Backend:
     """Its mounts and the sources of its unknown variables, which may give it another job."""
 
 
-@dataclass(frozen=True, slots=True)
-class Switch:
+class Switch(Struct, frozen=True):
     """A move of all traffic from `old` to `new`, which had none.
 
     `old_standby` is `new` in the base revision, and `new_standby` is `old` in the head revision, if they exist there.

@@ -8,7 +8,10 @@ from collections.abc import Iterator, Mapping
 from functools import cache
 from typing import Any, Protocol
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
+from archlint.common.records import compare_without
 from archlint.production.parts import UNKNOWN_TEXT, Fields, Items, Origin, Part
 
 MAX_EMBEDDED = 1024 * 1024
@@ -29,8 +32,8 @@ def _without_region_and_account(text: str) -> str:
     return text if match is None else f"arn:aws:{match[1]}:::{match[2]}"
 
 
-@dataclass(frozen=True, slots=True)
-class Link:
+@compare_without("gaps")
+class Link(Struct, frozen=True):
     """A text that depends on resources: the ids of these, and the text as far as it is known.
 
     The text has `${id}` or `${id.attribute}` where a resource is filled in.
@@ -38,7 +41,7 @@ class Link:
 
     text: str
     targets: tuple[str, ...] = ()
-    gaps: tuple[str, ...] = field(default=(), compare=False)
+    gaps: tuple[str, ...] = ()
 
 
 class LinkedFields(Fields):

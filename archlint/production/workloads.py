@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.production.certainty import is_certain, is_whole
 from archlint.production.containers import are_for_metrics, main_of
 from archlint.production.identity import Address, without_tags
@@ -54,8 +56,7 @@ _RUNTIME_LABELS = frozenset(
 _OWNERS = frozenset({*SERVING, *WORKING, "Rollout"}) - {"Pod"}
 
 
-@dataclass(slots=True, eq=False)
-class Workload:
+class Workload(Struct, eq=False):
     """An object that has pods. `template` is the pod's metadata and spec, and `main` is the application's container."""
 
     item: Object

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 
+from msgspec.structs import replace
+
 from archlint.analysis.availability.measurements import FIELD, strictest_objective
-from archlint.common.records import replace
 from archlint.prometheus.edges import calls_to
 from archlint.prometheus.figures import (
     SCRAPE_TOLERANCE,

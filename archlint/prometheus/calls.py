@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.metrics.figures import PoolMetrics, field_metric_rules
 from archlint.knowledge.metrics.mapping import PER_SECOND, unit_of
 from archlint.manifest.grammar import decimal
@@ -27,8 +28,7 @@ from archlint.system.elements import NONE, Call, Component, Datastore, Element, 
 from archlint.system.naming import name_element
 
 
-@dataclass(frozen=True, slots=True)
-class _Pool:
+class _Pool(Struct, frozen=True):
     metrics: PoolMetrics
     matchers: str
 

@@ -20,7 +20,8 @@ from urllib.error import HTTPError, URLError
 from urllib.parse import SplitResult, unquote, urlencode, urlsplit, urlunsplit
 from urllib.request import HTTPRedirectHandler, HTTPSHandler, ProxyHandler, Request, build_opener
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.errors import UsageError
 from archlint.manifest.text.credentials import HIDDEN, without_credentials
 from archlint.queries.monitoring.promql import with_offset
@@ -75,8 +76,7 @@ class BrokenOffError(ServerError):
     """The connection broke. The query may succeed on a new connection."""
 
 
-@dataclass(frozen=True, slots=True)
-class Access:
+class Access(Struct, frozen=True):
     """The connection settings from the command line and the environment. `timeout` is in seconds, for one query."""
 
     url: str
@@ -87,8 +87,7 @@ class Access:
     password: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class _Response:
+class _Response(Struct, frozen=True):
     status: int
     headers: Message
     body: bytes

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.drafting.observed import is_bare_address, is_outside
 from archlint.knowledge.metrics.mapping import Convention
 from archlint.manifest.names import normal

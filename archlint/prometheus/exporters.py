@@ -8,8 +8,9 @@ from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from itertools import accumulate, groupby, pairwise
 
+from msgspec.structs import replace
+
 from archlint.analysis.technology import logical_stores, runs, server_of
-from archlint.common.records import replace
 from archlint.knowledge.metrics.figures import Exporter, FieldMetricRule, field_metric_rules
 from archlint.knowledge.words import word_set
 from archlint.prometheus.client import Points

@@ -6,7 +6,8 @@ import math
 import re
 from datetime import UTC, datetime
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.manifest.formatting import format_quantity
 from archlint.manifest.grammar import Dimension, decimal
 from archlint.manifest.text.credentials import without_credentials
@@ -26,8 +27,7 @@ _UNITS = {"d": DAY, "h": HOUR, "m": MINUTE}
 _ORIGIN = re.compile(r"measured (\S++) on \S++ over (\d{1,9})([dhm])(?:, (\d{1,3}(?:\.\d{1,9})?)% with data)?")
 
 
-@dataclass(frozen=True, slots=True)
-class MeasurementBasis:
+class MeasurementBasis(Struct, frozen=True):
     """A measurement's source: a query over `seconds` up to the Unix time `end`. `covered` seconds have data."""
 
     query: str
@@ -45,8 +45,7 @@ class MeasurementBasis:
         return without_credentials(", ".join(filter(None, parts)).replace("\n", " "))
 
 
-@dataclass(frozen=True, slots=True)
-class MetricValue:
+class MetricValue(Struct, frozen=True):
     """A measured value for one field of an element.
 
     `value` is written as in a manifest. `low` and `high` are in the canonical unit: a value between them is no drift.
@@ -78,8 +77,7 @@ class MetricValue:
         return without_credentials(f"{self.origin}, by {self.basis.query}".replace("\n", " "))
 
 
-@dataclass(frozen=True, slots=True)
-class EarlierMeasurement:
+class EarlierMeasurement(Struct, frozen=True):
     value: str
     covered: float
 

@@ -10,7 +10,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, partial
 from itertools import pairwise
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.prometheus.client import Client, Labels, Points, TimedOutError, TooLargeError
 from archlint.prometheus.spelling import Spelling
@@ -41,8 +43,7 @@ Row = frozenset[tuple[str, str]]
 """Some labels of a series."""
 
 
-@dataclass(frozen=True, slots=True)
-class TimeSpan:
+class TimeSpan(Struct, frozen=True):
     """A time range in Unix time. `start` is not part of it."""
 
     start: int
@@ -65,8 +66,7 @@ class TimeSpan:
         return [part for part in (*parts, TimeSpan(start, self.end)) if part.seconds > 0]
 
 
-@dataclass(frozen=True, slots=True)
-class Rate:
+class Rate(Struct, frozen=True):
     """A counter over the window. `covered` seconds of `span` have data; two samples are `interval` seconds apart."""
 
     query: str
@@ -82,8 +82,7 @@ class Rate:
         return _range_for(self.interval)
 
 
-@dataclass(frozen=True, slots=True)
-class Backlog:
+class Backlog(Struct, frozen=True):
     """The waiting messages of one queue or partition, and the rate at which they leave, every `step` seconds."""
 
     waiting: Points

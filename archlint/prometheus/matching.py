@@ -7,7 +7,9 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.knowledge.metrics.figures import Exporter, field_metric_rules
 from archlint.knowledge.metrics.mapping import Convention, MetricMapping
 from archlint.prometheus.history import History, Row
@@ -26,8 +28,7 @@ class AmbiguousError(Exception):
     """A component's series come from several environments or processes. The message says how to fix that."""
 
 
-@dataclass(frozen=True, slots=True)
-class ScrapedExporter:
+class ScrapedExporter(Struct, frozen=True):
     """The exporters of one technology in one job, or in one program of a shared job."""
 
     exporter: Exporter

@@ -6,7 +6,8 @@ import math
 import statistics
 from collections.abc import Iterator, Mapping, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.common.time_units import MONTH
 from archlint.prometheus.availability import callee_availability, service_availability
 from archlint.prometheus.figures import TOLERANCE, MetricValue, manifest_value

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from functools import cached_property
 
+from msgspec.structs import replace
+
 from archlint.analysis.limits.filling import read_settings
-from archlint.common.records import replace
 from archlint.files.errors import UsageError
 from archlint.importers.drafting.draft import Draft
 from archlint.knowledge.catalogue import Catalogue

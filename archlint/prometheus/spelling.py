@@ -11,7 +11,8 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.metrics.figures import field_metric_rules
 from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.prometheus.client import Client
@@ -26,8 +27,7 @@ _METRIC_USE = re.compile(
 _GROUPING = re.compile(r"\bby \(([\w, ]*+)\)")
 
 
-@dataclass(frozen=True, slots=True)
-class _StoredMetric:
+class _StoredMetric(Struct, frozen=True):
     """A metric as the server stores it.
 
     `part` is the suffix that a native histogram replaces. `labels` are the labels with dots, by their plain names.

@@ -5,7 +5,8 @@ from __future__ import annotations
 import statistics
 from itertools import takewhile
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.prometheus.client import Points
 
 _NEARBY_SECONDS = 900
@@ -17,8 +18,7 @@ _UNEXPLAINED = 0.1
 _HUGE_COUNT, _HUGE_RISE = 1_000_000, 20
 
 
-@dataclass(frozen=True, slots=True)
-class Spike:
+class Spike(Struct, frozen=True):
     """A rate that is raised from the Unix time `first` to `last`. Before and after that, it is `usual`."""
 
     first: int

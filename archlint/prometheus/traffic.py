@@ -6,7 +6,9 @@ import math
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.manifest.grammar import decimal
 from archlint.prometheus.figures import TOLERANCE, MeasurementBasis, MetricValue, proportion, quantity
 from archlint.prometheus.history import HOUR, MINUTE, History, Rate, TimeSpan
@@ -22,8 +24,7 @@ _MIN_ADDED_SHARE = 0.1
 """A second metric of the same requests is used too if it adds at least this share of time with data."""
 
 
-@dataclass(frozen=True, slots=True)
-class Traffic:
+class Traffic(Struct, frozen=True):
     """The measured requests of a component or flow.
 
     `sources` count the same requests at different times, such as before and after a metric was renamed.

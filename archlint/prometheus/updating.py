@@ -7,8 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.load.partition_keys import OWN_KEY
-from archlint.common.records import dataclass
 from archlint.editing.live_values import edited_under
 from archlint.editing.values import EditedManifest
 from archlint.engine.request import Request
@@ -30,8 +31,7 @@ _MIN_DATA_SHARE = 0.5
 """A new measurement needs this share of the previous one's data, because a short window misses the peak."""
 
 
-@dataclass(frozen=True, slots=True)
-class UpdatedManifest:
+class UpdatedManifest(Struct, frozen=True):
     manifest: Loaded
     measured: int
     notes: list[str]

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Mapping, Sequence
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.costs.system_costs import FlowCost
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.listed_edits import ListedEdit
 from archlint.engine.findings.results import Since
 from archlint.engine.linting import load_and_link
@@ -23,8 +25,7 @@ from archlint.queries.slo import FlowSloResult, objectives
 from archlint.system.elements import System
 
 
-@dataclass(frozen=True, slots=True)
-class FlowSummary:
+class FlowSummary(Struct, frozen=True):
     """A flow in one revision. `bottleneck` is its lowest limit, and `cost` is None if unknown.
 
     `measured` is true if any load and capacity along its path is known. `is_cut` means the change removes a host that
@@ -38,8 +39,7 @@ class FlowSummary:
     is_cut: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class FlowChange:
+class FlowChange(Struct, frozen=True):
     """A flow before and after a change. A summary is None if that revision doesn't have the flow."""
 
     flow: str
@@ -47,8 +47,7 @@ class FlowChange:
     after: FlowSummary | None
 
 
-@dataclass(frozen=True, slots=True)
-class FlowAndCostChanges:
+class FlowAndCostChanges(Struct, frozen=True):
     """The flows of both revisions, with removed ones last, and the cost of each system in the head revision."""
 
     flows: tuple[FlowChange, ...]
@@ -151,8 +150,7 @@ def _without_false_saving(change: FlowChange, system: CostChange | None) -> Flow
     return change
 
 
-@dataclass(frozen=True, slots=True)
-class _RevisionResults:
+class _RevisionResults(Struct, frozen=True):
     """The flows and bills of one revision. `is_whole` is true if all manifests could be read.
 
     `flows` is keyed by system and name, because labels change with the number of systems.

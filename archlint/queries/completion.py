@@ -5,6 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import ClassVar
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.limits import is_overloaded_at_peak
 from archlint.analysis.formulas.tail import slowest_statistic
@@ -18,7 +21,6 @@ from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.usage.drain import Drain
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, replace
 from archlint.plugin import show
 from archlint.queries.completion_outages import long_outages
 from archlint.system.elements import Component, Consume, Element, Flow, Topic, given, stated
@@ -26,8 +28,7 @@ from archlint.system.elements import Component, Consume, Element, Flow, Topic, g
 _WORST_FIRST = (False, None, True)
 
 
-@dataclass(frozen=True, slots=True)
-class Completion:
+class Completion(Struct, frozen=True):
     """The target time in seconds (`target`) to finish all processing for a request. `met` is None if unknown.
 
     `reason` explains the verdict.
@@ -52,8 +53,7 @@ class Completion:
         return self._lacks_data
 
 
-@dataclass(frozen=True, slots=True)
-class _Delay:
+class _Delay(Struct, frozen=True):
     """A reason why the target is or may be missed. With `is_question`, it asks for a missing value."""
 
     met: bool | None

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cuts import is_wide
 from archlint.analysis.availability.domains import Domain
@@ -24,14 +26,12 @@ from archlint.analysis.work_outages import (
     stopping_failure,
     tolerated_downtime,
 )
-from archlint.common.records import dataclass
 from archlint.engine.findings.places import route_of
 from archlint.plugin import show
 from archlint.system.elements import Call, Component, Consume, Element, External, Flow, Service, stated
 
 
-@dataclass(frozen=True, slots=True)
-class LongOutage:
+class LongOutage(Struct, frozen=True):
     """An outage that outlasts the target. It is certain if a single failure has a declared recovery time.
 
     With `is_question`, its length is unknown.

@@ -9,6 +9,8 @@ import math
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.cascade import Loss, OutOfSlots, cascade, if_hanging
 from archlint.analysis.formulas.queueing import MMc, erlang_b
@@ -18,7 +20,6 @@ from archlint.analysis.load.overload.breakers import FEW
 from archlint.analysis.load.overload.waiting import requests_making
 from archlint.analysis.timing.slow_targets import rounds, tries_of_slow
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.engine.findings.places import route_of
 from archlint.manifest.formatting import rounded_down
 from archlint.plugin import show

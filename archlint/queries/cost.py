@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import fsum
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.costs.charges import Charge, ComponentCost
 from archlint.analysis.costs.system_costs import FlowCost, SystemCost
 from archlint.analysis.geography.transfer import Transfer
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.places import route_of
 from archlint.knowledge.planning.regions import LIST_REGIONS, factor_of
 from archlint.queries.bottlenecks import CapacityLimit
@@ -20,8 +22,7 @@ OTHERS = "other resources"
 """Replaces the name of a component for the entries of `system.billing` that belong to none."""
 
 
-@dataclass(frozen=True, slots=True)
-class PricedItem:
+class PricedItem(Struct, frozen=True):
     """A line item in USD per month.
 
     `most` exceeds `least` if the instance count varies. `source` names the price list and its date.
@@ -33,8 +34,7 @@ class PricedItem:
     source: str
 
 
-@dataclass(frozen=True, slots=True)
-class UsageCharge:
+class UsageCharge(Struct, frozen=True):
     """A charge of `usd` per `unit` for usage that the manifest doesn't declare. Set `fields` to include it."""
 
     component: str
@@ -44,8 +44,7 @@ class UsageCharge:
     fields: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class OpenPrice:
+class OpenPrice(Struct, frozen=True):
     """An unpriced component or its machines. Set `field` to price it. With `part`, only an extra is unpriced."""
 
     component: str
@@ -54,8 +53,7 @@ class OpenPrice:
     part: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class PricedRegion:
+class PricedRegion(Struct, frozen=True):
     """Prices come from the `listed` region. Machine and disk prices in `region` are multiplied by `factor`."""
 
     provider: str
@@ -64,8 +62,7 @@ class PricedRegion:
     factor: float
 
 
-@dataclass(frozen=True, slots=True)
-class ComponentPrice:
+class ComponentPrice(Struct, frozen=True):
     """A component's monthly cost. `within` names the component it runs on, whose cost is already counted."""
 
     component: str
@@ -75,8 +72,7 @@ class ComponentPrice:
     within: str | None
 
 
-@dataclass(frozen=True, slots=True)
-class FlowPrice:
+class FlowPrice(Struct, frozen=True):
     """A flow's share of the cost per month, and per million requests if its mean rate is known.
 
     Both are lower bounds if `without` lists components that aren't fully priced, and None if no cost is known.
@@ -90,8 +86,7 @@ class FlowPrice:
     least: float = 0.0
 
 
-@dataclass(frozen=True, slots=True)
-class FullResource:
+class FullResource(Struct, frozen=True):
     """An overloaded resource in a component. `used` is its demand as a share of its limit."""
 
     component: str
@@ -100,8 +95,7 @@ class FullResource:
     flows: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class SystemPrice:
+class SystemPrice(Struct, frozen=True):
     """A system's cost and `budget`. `least` and `most` exclude the items in `usage` and `unpriced`.
 
     Some cross-zone or cross-region transfer is also excluded until the fields in `transfer_needs` are set. `assumed`
@@ -145,8 +139,7 @@ class SystemPrice:
         return {flow.rpartition("/")[2] for resource in self.full for flow in resource.flows}
 
 
-@dataclass(frozen=True, slots=True)
-class Cost:
+class Cost(Struct, frozen=True):
     """The cost of each system in USD at list prices. `other_environments` are in the files but not in any total."""
 
     systems: tuple[SystemPrice, ...]

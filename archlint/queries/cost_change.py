@@ -5,23 +5,22 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 
+from msgspec import Struct
+
 from archlint.analysis.costs.system_costs import SystemCost
-from archlint.common.records import dataclass
 from archlint.queries.cost import OTHERS
 
 TRANSFER = "transfer"
 
 
-@dataclass(frozen=True, slots=True)
-class PriceGap:
+class PriceGap(Struct, frozen=True):
     """What a sum leaves out. `name` is that of a component, a module or a file."""
 
     name: str
     reason: str
 
 
-@dataclass(frozen=True, slots=True)
-class Bill:
+class Bill(Struct, frozen=True):
     """A monthly cost range in USD, excluding `gaps`. `parts` has every component's cost at full scale."""
 
     least: float
@@ -30,8 +29,7 @@ class Bill:
     gaps: tuple[PriceGap, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class CostChange:
+class CostChange(Struct, frozen=True):
     """`system` names a system or a further production; it is empty where the run has only one system.
 
     `before` is None where the change adds the manifest.

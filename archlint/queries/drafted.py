@@ -5,7 +5,8 @@ from __future__ import annotations
 import datetime
 from collections.abc import Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.live.ignore_comments import comments_in
 from archlint.engine.request import STAND_IN_MANIFEST, FromFiles, Imports, Request, with_files

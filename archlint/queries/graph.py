@@ -8,6 +8,9 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from itertools import pairwise
 from typing import Literal
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import scale
@@ -15,7 +18,6 @@ from archlint.analysis.load.rates.known_load import is_assumed
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.usage.resources import share_used, throughput_used
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import ERROR, WARNING
@@ -34,8 +36,7 @@ GROUP_TITLES = {NO_TEAM: "owner not set", NO_ZONE: "zone not set"}
 """What diagrams call these groups. JSON keeps the keys, because scripts compare them."""
 
 
-@dataclass(frozen=True, slots=True)
-class GraphNode:
+class GraphNode(Struct, frozen=True):
     """A component. `used` is the peak utilisation of its busiest declared resource, or None if none is declared.
 
     `rate` is the known requests per second at peak. `deployed_in` is what contains it in the deployment files.
@@ -62,8 +63,7 @@ class GraphNode:
         return self._at_max_replicas
 
 
-@dataclass(frozen=True, slots=True)
-class Line:
+class Line(Struct, frozen=True):
     """A dependency between two components, by name.
 
     `optional` means `required: false`, and `asynchronous` means `async: true`. If there are several calls between the
@@ -84,8 +84,7 @@ class Line:
         return "optional" if self.optional else self.kind
 
 
-@dataclass(frozen=True, slots=True)
-class Graph:
+class Graph(Struct, frozen=True):
     """The components in manifest order, with users first and externally run components last."""
 
     title: str

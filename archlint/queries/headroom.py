@@ -6,6 +6,9 @@ from collections.abc import Container, Iterable, Iterator
 from functools import partial
 from typing import ClassVar
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.limits import use_at_peak
 from archlint.analysis.formulas.thresholds import NEAR, exceeds
@@ -17,7 +20,6 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.usage.consumers import consumer_usage, first_in_group, usage_while_up
 from archlint.analysis.usage.survivors import LARGEST_ZONE, Scenario
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Fault
 from archlint.engine.request import Request
@@ -44,8 +46,7 @@ DISK_HORIZON_MONTHS = 120
 """A disk gets a row only if it is full within this many months."""
 
 
-@dataclass(frozen=True, slots=True)
-class FillingDisk:
+class FillingDisk(Struct, frozen=True):
     """A disk, which fills with data regardless of load. `used` is today's share, and it fills in `month` (YYYY-MM)."""
 
     component: str
@@ -59,8 +60,7 @@ class FillingDisk:
         return self._forecast
 
 
-@dataclass(frozen=True, slots=True)
-class LaggingConsumers:
+class LaggingConsumers(Struct, frozen=True):
     """Consumers that start to lag `at` this multiple of the `peak`.
 
     `handled` is the topic's total messages per second at which the busiest consumer is saturated.
@@ -78,8 +78,7 @@ class LaggingConsumers:
         return self._is_uneven
 
 
-@dataclass(frozen=True, slots=True)
-class Headroom:
+class Headroom(Struct, frozen=True):
     """The limits reached up to a multiple of peak load, lowest first. Set the `missing` fields to find more.
 
     `loaded` is true if any load is known. `measured` lists flows with a known load and capacity along their path.

@@ -6,6 +6,9 @@ import math
 from collections.abc import Iterable, Iterator
 from typing import ClassVar, Literal
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import LabelParts, label_parts
 from archlint.analysis.cascades.cascade import Cascade, Loss, if_hanging
@@ -16,7 +19,6 @@ from archlint.analysis.operations.outage_timeline import Moment, Timeline, if_un
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.unhandled_messages import Unhandled, unhandled_in
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, replace
 from archlint.plugin import show
 from archlint.queries.assumed_loads import assumed_loads_behind
 from archlint.queries.impact_flows import (
@@ -43,8 +45,7 @@ from archlint.queries.trials import OverrideTrials
 from archlint.system.elements import Client, Component, Consume, Job, given
 
 
-@dataclass(frozen=True, slots=True)
-class CascadingFailure:
+class CascadingFailure(Struct, frozen=True):
     """A component hit by a cascading failure. `rejected` is the share of requests it can no longer serve."""
 
     JSON_KEYS: ClassVar[dict[str, str]] = {"rejected": "refused"}
@@ -63,16 +64,14 @@ class CascadingFailure:
         return self._is_incidental
 
 
-@dataclass(frozen=True, slots=True)
-class HitClient:
+class HitClient(Struct, frozen=True):
     """A client, and the share of its requests that fail."""
 
     client: str
     failing: float
 
 
-@dataclass(frozen=True, slots=True)
-class Impact:
+class Impact(Struct, frozen=True):
     """The blast radius of a failure.
 
     `call` lists the teams that own the lost components or their dependents. `leave` says what must not be restarted

@@ -8,6 +8,8 @@ from functools import cache, cached_property, partial
 from operator import attrgetter
 from typing import Literal, get_args
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.cascades.answers import FailureRates
@@ -29,7 +31,6 @@ from archlint.analysis.unhandled_messages import Unhandled, unhandled_after
 from archlint.analysis.values import Known
 from archlint.checks.findings.counts import show_all
 from archlint.common.phrases import listed_names
-from archlint.common.records import dataclass
 from archlint.plugin import show
 from archlint.queries.impact_notes import components_in_doubt
 from archlint.queries.impact_overloads import overload_text
@@ -67,8 +68,7 @@ type _Effect = tuple[State, tuple[str, ...], str]
 """A state, the path to its cause, and the reason."""
 
 
-@dataclass(frozen=True, slots=True)
-class AffectedFlow:
+class AffectedFlow(Struct, frozen=True):
     """A flow after the failure. Shares refer to its requests, `rate` is per second at peak, and times are in seconds.
 
     `path` lists the components from the entry point to the one that stops responding. `budget_used` is the error budget

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.lost_messages import dropping_field, has_one_of_several_nodes, is_in_memory
 from archlint.common.phrases import listed_names
-from archlint.common.records import dataclass
 from archlint.system.elements import Broker, Component, Service
 lazy from archlint.analysis.duplicates.redelivery import acknowledges_late
 
 
-@dataclass(frozen=True, slots=True)
-class LostMessages:
+class LostMessages(Struct, frozen=True):
     """Messages in a topic that are lost in the outage. `how` is a sentence with no final full stop."""
 
     topic: str

@@ -5,6 +5,9 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator, Sequence
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import places_known
 from archlint.analysis.availability.recovery_cycles import needed_to_start
@@ -47,7 +50,6 @@ from archlint.analysis.unhandled_messages import Unhandled
 from archlint.analysis.usage.survivors import guests_of
 from archlint.analysis.values import Known, Unknown
 from archlint.common.phrases import listed_fields, listed_names
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.places import route_of
 from archlint.plugin import show
 from archlint.queries.assumed_loads import assumes_line
@@ -83,8 +85,7 @@ _CAPACITY = {
 """By the kind of a component, the field that declares what it can serve."""
 
 
-@dataclass(frozen=True, slots=True)
-class OutageDoubt:
+class OutageDoubt(Struct, frozen=True):
     """What is not known of a component, and the field that would tell."""
 
     doubt: str

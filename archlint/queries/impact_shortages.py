@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.cascade import Cascade
 from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.cascades.transitions import shortages_in
 from archlint.analysis.usage.model import Usage, resource_title
-from archlint.common.records import replace
 from archlint.plugin import show
 from archlint.system.elements import NONE, Component, Element, given, stated
 

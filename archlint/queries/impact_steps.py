@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Literal
 
+from msgspec import Struct
+
 from archlint.analysis.operations.outage_timeline import Timeline
 from archlint.common.phrases import listed, listed_names
-from archlint.common.records import dataclass
 from archlint.queries.recovery.step import NO_COST, RecoveryStep
 from archlint.queries.trials import OverrideTrials
 from archlint.system.elements import Component, External
@@ -19,8 +20,7 @@ MAX_KEY_STEPS = 4
 _MAX_LIMITS = 3
 
 
-@dataclass(frozen=True, slots=True)
-class Action:
+class Action(Struct, frozen=True):
     """A step, its component's `name` if the step doesn't give it, and its cost and any warning against it.
 
     A short report always shows an action that `risks_data`. It has one step for all actions of a `kind`.

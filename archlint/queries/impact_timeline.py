@@ -7,6 +7,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Literal
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.cascade import Cascade
 from archlint.analysis.cascades.paths import SLIGHT
@@ -16,7 +19,6 @@ from archlint.analysis.replication.recovery import RecoveryTime, failover_time, 
 from archlint.analysis.requests.paths import Entry, only_provider
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.common.phrases import listed, listed_names
-from archlint.common.records import dataclass, replace
 from archlint.plugin import show
 from archlint.queries.impact_flows import FAILING, QUIET, STATES, AffectedFlow
 from archlint.system.elements import Cache, Component, stated
@@ -26,8 +28,7 @@ MOST_CAUSES = 10
 FlowsByEntry = Mapping[Entry, AffectedFlow]
 
 
-@dataclass(frozen=True, slots=True)
-class Stage:
+class Stage(Struct, frozen=True):
     """The flows that change state `after` this many seconds because of `events`. `after` is null if no time is set."""
 
     by: Literal["now", "automatic", "expiry", "person"]
@@ -36,8 +37,7 @@ class Stage:
     flows: tuple[AffectedFlow, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class Cause:
+class Cause(Struct, frozen=True):
     """A component that keeps flows down. `back_after` is its minimum recovery time in seconds, taken from `field`."""
 
     component: str

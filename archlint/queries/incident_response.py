@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Container, Iterable, Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.cascade import Cascade, Loss, answers_after, cascade, overloaded_in
 from archlint.analysis.cascades.limits import Use
@@ -19,7 +21,6 @@ from archlint.analysis.primitives.cold_caches import cold_reads
 from archlint.analysis.requests.paths import Entry, passed_by
 from archlint.analysis.requests.units import restriction_of
 from archlint.common.phrases import listed, listed_names
-from archlint.common.records import replace
 from archlint.manifest.formatting import rounded_down
 from archlint.plugin import show
 from archlint.queries.concurrency_advice import concurrency_advice

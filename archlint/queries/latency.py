@@ -6,6 +6,8 @@ import math
 from functools import partial
 from typing import ClassVar
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses, with_typical_round_trips
 from archlint.analysis.formulas.tail import share_quantile
 from archlint.analysis.formulas.thresholds import exceeds
@@ -14,7 +16,6 @@ from archlint.analysis.requests.objectives import LatencyLimit
 from archlint.analysis.timing.critical_path import Path
 from archlint.analysis.timing.steps import Step
 from archlint.checks.laws.load.latency_budgets import describe_timeout_in_bound
-from archlint.common.records import dataclass
 from archlint.manifest.formatting import rounded_down
 from archlint.system.elements import Flow
 from archlint.system.naming import name_targets
@@ -22,8 +23,7 @@ from archlint.system.naming import name_targets
 NAMED = 5
 
 
-@dataclass(frozen=True, slots=True)
-class SlowCall:
+class SlowCall(Struct, frozen=True):
     """A component called `calls` times in sequence per request. `seconds` is one call's latency at the quantile.
 
     `needs` is the latency in seconds at which the declared calls would meet the SLO with no other change. It is None if
@@ -51,8 +51,7 @@ class SlowCall:
         return self._quoted_name
 
 
-@dataclass(frozen=True, slots=True)
-class Latency:
+class Latency(Struct, frozen=True):
     """A latency target for one quantile, and the known latency bounds, in seconds. `most` is None if unbounded.
 
     `mean` is only set if it exceeds the target. Rare, very slow requests could explain that, but seldom do.

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Mapping
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.losses import Instance, Undecided, domains_in_use
 from archlint.analysis.cascades.cascade import Loss
 from archlint.analysis.cascades.stopping import SharedFate
 from archlint.checks.laws.failures.providers import is_sole_provider
-from archlint.common.records import dataclass
 from archlint.engine.findings.priority import is_single_point
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.request import Request
@@ -33,8 +34,7 @@ WORK = 62_500
 """The most component visits for the outages of related systems. In large ones, only the worst outages are computed."""
 
 
-@dataclass(frozen=True, slots=True)
-class Outage:
+class Outage(Struct, frozen=True):
     """One failure, and what becomes of each component that it touches."""
 
     name: str
@@ -43,8 +43,7 @@ class Outage:
     states: Mapping[str, str]
 
 
-@dataclass(frozen=True, slots=True)
-class Review:
+class Review(Struct, frozen=True):
     """All analysis results for the HTML report. `owners` and `tiers` are by component label, where they are set."""
 
     report: Report

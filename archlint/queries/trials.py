@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from functools import partial
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
-from archlint.common.records import replace
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.linting import check_sources
 from archlint.engine.loading import analysis_registry, load_workspace

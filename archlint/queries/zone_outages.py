@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence, Set
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.losses import domains_in_use
@@ -12,14 +15,12 @@ from archlint.analysis.cascades.paths import SLIGHT
 from archlint.analysis.operations.outage_timeline import timeline
 from archlint.analysis.unhandled_messages import unhandled_by_consume
 from archlint.common.phrases import listed_names
-from archlint.common.records import dataclass, replace
 from archlint.queries.impact_flows import FAILING, AffectedFlow, flow_states
 from archlint.queries.impact_timeline import causes
 from archlint.system.elements import Component, Job, Service, Topic, stated
 
 
-@dataclass(frozen=True, slots=True)
-class ZoneOutage:
+class ZoneOutage(Struct, frozen=True):
     """A zone whose loss stops requests or background work until someone intervenes.
 
     `effect` says what stops, such as "takes down 'buy', because 'db' is down". `estimated` means that this only happens

@@ -24,7 +24,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from importlib import import_module
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.report.style import without_line_commands
 lazy from archlint.engine.findings.results import Report
 lazy from archlint.queries.changes import FlowAndCostChanges
@@ -53,8 +54,7 @@ _FORMATS_FOR_CHANGES = {
 """With `--new-since`, these formats are organised by edit."""
 
 
-@dataclass(frozen=True, slots=True)
-class RenderOptions:
+class RenderOptions(Struct, frozen=True):
     """Options for the output of a report.
 
     `ascii`: print ASCII only. `columns`: where lines wrap. `fail_on`: the severity that fails the run.

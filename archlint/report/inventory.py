@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import counted, first_few
-from archlint.common.records import replace
 from archlint.files.inventory import Contents, Entry, Role, UnreadProductions
 from archlint.files.shell import shell_words
 from archlint.report.style import visible

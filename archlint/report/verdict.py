@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from msgspec import Struct
+
 from archlint.common.phrases import as_sentence, listed, listed_names
-from archlint.common.records import dataclass
 from archlint.engine import exit_codes
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, CODE_SUBJECTS
 from archlint.files.hook import PASS_RANGE
@@ -17,8 +18,7 @@ _UNREAD_PATHS_NAMED = 2
 _ENVIRONMENTS_NAMED = 4
 
 
-@dataclass(frozen=True, slots=True)
-class Verdict:
+class Verdict(Struct, frozen=True):
     """The verdict of a run. `cause` is why it failed, if not because of its findings. `remark` qualifies it."""
 
     status: str

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.source_code.budget import trace_cache
 from archlint.source_code.entries import counterpart
 from archlint.source_code.readers.markers import may_write

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.source_code.entries import counterpart
 from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Happening, Standing
 from archlint.source_code.syntax.differences import CodeDifference

@@ -6,7 +6,9 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from functools import cache
 from itertools import islice
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.source_code.entries import counterpart, users_of
 from archlint.source_code.readers.key_uses import with_other_uses
 from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Happening, Reader, Standing, worst_of
@@ -26,8 +28,7 @@ _MAX_UNCHANGED_USERS = 3
 _MAX_LOADED_FILES = 6
 
 
-@dataclass(frozen=True, slots=True)
-class CodeQuery:
+class CodeQuery(Struct, frozen=True):
     """A value on the `lines` of a file. The first of the `readers` that finds one decides what it is.
 
     If the lines are a helper, its caller may be in the file `used_in`.

@@ -6,14 +6,14 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.system.elements import Element, Outside
 
 _NAME_PATTERN = r"x-[a-z0-9]+(-[a-z0-9]+)*\Z"
 
 
-@dataclass(frozen=True, slots=True)
-class Extension:
+class Extension(Struct, frozen=True):
     """A plugin's custom manifest block and its JSON Schema. The block, `name`, can appear in any mapping.
 
     To register it, assign it to a global variable in one of the plugin's modules. A block that violates the schema is

@@ -6,7 +6,8 @@ from collections.abc import Iterator
 from math import isclose
 from typing import Any
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.manifest.names import normal
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, NAMING, value_at
@@ -18,8 +19,7 @@ _NAME_FIELDS = (*NAMING, "kind")
 """The fields that identify an item of a list. The probes of a component are identified by their kinds."""
 
 
-@dataclass(frozen=True, slots=True)
-class MatchedField:
+class MatchedField(Struct, frozen=True):
     """A field that both a manifest and a draft state, in canonical units.
 
     `path` and `stated` are its path and value in the manifest; `source` and `drawn` are those in the draft.
@@ -50,8 +50,7 @@ def reached(twin: Component, drawn: Component, path: Path) -> Iterator[MatchedFi
             yield from _follow_in_both(operation_side, draft_side, field_path)
 
 
-@dataclass(frozen=True, slots=True)
-class _Side:
+class _Side(Struct, frozen=True):
     """A part of a manifest or draft: in canonical units (`spec`), as it is written (`data`), and its path."""
 
     spec: Any

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
+from msgspec import Struct, field
+
 from archlint.common.phrases import closest_name
-from archlint.common.records import dataclass, field
 from archlint.manifest.text.problems import Correction, Path
 from archlint.system.elements import Client, Component, Job, Network, Outside, Service, System, Topic
 lazy from archlint.manifest.names import meant_topic
@@ -17,8 +18,7 @@ COMPARISONS = 50_000
 """The most names that one run compares for suggestions. That takes a second at worst."""
 
 
-@dataclass(frozen=True, slots=True)
-class Unresolved:
+class Unresolved(Struct, frozen=True):
     """The message for a reference that does not resolve, with a suggestion if a known name is similar."""
 
     message: str
@@ -26,8 +26,7 @@ class Unresolved:
     hint: str | None = None
 
 
-@dataclass(slots=True)
-class Directory:
+class Directory(Struct):
     """All names that a reference of this run may mean.
 
     `unread` has the component names of each system whose file is not valid: they exist, but nothing else is known. A

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.common.phrases import listed
-from archlint.common.records import dataclass, field, replace
 from archlint.manifest.loading import Loaded, as_corrected
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.problems import Problem, Related
@@ -21,8 +23,7 @@ lazy from archlint.knowledge.catalogue import Catalogue
 lazy from archlint.manifest.text.reader import Document
 
 
-@dataclass(slots=True)
-class Workspace:
+class Workspace(Struct):
     """The systems by name, and the problems that linking found, by file name.
 
     `absent` are the names of the systems that references lead to, and that are not part of the run.

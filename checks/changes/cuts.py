@@ -5,9 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
+from msgspec import Struct
+
 from archlint.checks.changes import guarded
 from archlint.checks.changes.value_pairs import changed_values, object_values, resource_values
-from archlint.common.records import dataclass
 from archlint.production.changes import (
     Revisions,
     base_backup_jobs,
@@ -42,8 +43,7 @@ _TARGETS = ("_service", "_autoscaling_group", "_attachment")
 _FILTERS = ("prefix", "tag", "newer_versions", "noncurrent_time")
 
 
-@dataclass(frozen=True, slots=True)
-class Cut:
+class Cut(Struct, frozen=True):
     """A changed value that matches a row of knowledge/cuts.tsv. `name` is the name of that row."""
 
     name: str

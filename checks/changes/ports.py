@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.production.certainty import is_certain
 from archlint.production.changes import Revisions
 from archlint.production.containers import target_of
@@ -18,8 +20,7 @@ from archlint.production.workloads import Workload
 _PROBES = ("livenessProbe", "readinessProbe", "startupProbe")
 
 
-@dataclass(frozen=True, slots=True)
-class PortUse:
+class PortUse(Struct, frozen=True):
     """A use of a port: `user` sends requests to `port` of `target`, which declares the ports `offered`.
 
     `role` tells the uses of one user apart. `may_still_work` means that a container only stopped declaring the port.

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import Struct
+
 from archlint.checks.changes.lost_links import paired
-from archlint.common.records import dataclass
 from archlint.production.changes import Revisions
 from archlint.production.identity import Address
 from archlint.production.links import Links, QueueNames
@@ -13,8 +14,7 @@ from archlint.production.links import Links, QueueNames
 _FLAGS_OF_WORKERS = ("-Q", "-q", "--queue", "--queues")
 
 
-@dataclass(frozen=True, slots=True)
-class HalfRename:
+class HalfRename(Struct, frozen=True):
     """A queue that is renamed at one end only.
 
     `setting` has the `new` name, while the components `behind` still have only the `old` name.
@@ -49,8 +49,7 @@ def half_renames(revisions: Revisions) -> Iterator[HalfRename]:
                 yield HalfRename(new, name, min(added), tuple(components[user] for user in users_of_old_name))
 
 
-@dataclass(frozen=True, slots=True)
-class AbandonedQueue:
+class AbandonedQueue(Struct, frozen=True):
     """A queue that `former` used to name, and that at most one component, `remaining`, still names."""
 
     name: str

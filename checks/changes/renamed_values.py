@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from difflib import SequenceMatcher
 
+from msgspec import Struct
+
 from archlint.checks.changes.value_pairs import changed_values
-from archlint.common.records import dataclass
 from archlint.production.changes import Revisions
 from archlint.production.charts import Path, RenderedChart
 from archlint.production.findings import key_in_file
@@ -19,8 +20,7 @@ _MIN_SIMILARITY = 0.6
 """The share of equal characters from which two names count as the same, as in `difflib.get_close_matches`."""
 
 
-@dataclass(frozen=True, slots=True)
-class RenamedVariable:
+class RenamedVariable(Struct, frozen=True):
     """A variable that production sets as `address.name` at `origin`, but that the module declares as `declared`."""
 
     address: Address

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.charts import KNOWN_CHART
 from archlint.production.defaults import default_of
 from archlint.production.identity import Address
@@ -17,8 +18,7 @@ _SECRET_PATTERN = re.compile(r"(?i)secret|sensitive|ssm(_|::)parameter")
 _QUOTABLE = re.compile(r"[\w./:% -]{1,60}")
 
 
-@dataclass(frozen=True, slots=True)
-class EditInWords:
+class EditInWords(Struct, frozen=True):
     """A phrase about a changed value, and the values that it prints."""
 
     text: str

@@ -5,10 +5,12 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.checks.changes import guarded
 from archlint.checks.changes.leftovers import is_retired_dead_letter_queue
 from archlint.checks.changes.value_pairs import changed_values, object_values, resource_values
-from archlint.common.records import dataclass, replace
 from archlint.production.certainty import GUESS, Guess
 from archlint.production.changes import Revisions, compared_inputs, compared_objects, compared_resources
 from archlint.production.defaults import default_of, setting_defaults
@@ -39,8 +41,7 @@ _HIDDEN_BY_RENDERING = ("backups", "persistence")
 """A chart turns these into jobs and volumes, whose keys do not show what they are for."""
 
 
-@dataclass(frozen=True, slots=True)
-class Weakening:
+class Weakening(Struct, frozen=True):
     """A changed value that weakens a safeguard.
 
     `is_certain` means that the old and new values are both known. `is_by_name` means that the weakening is inferred

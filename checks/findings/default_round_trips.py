@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from functools import wraps
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses, with_typical_round_trips
 from archlint.analysis.values import unless_undecided
-from archlint.common.records import replace
 from archlint.plugin import Element, Finding, NotApplicable, Unknown, show
 from archlint.system.elements import AbsentOperand
 

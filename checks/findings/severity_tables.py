@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.plugin import Severity
 
 
-@dataclass(frozen=True, slots=True)
-class Grade[Case]:
+class Grade[Case](Struct, frozen=True):
     """A row of a table of severities.
 
     `condition` says in words what `applies` tests. A row about an undeclared control can set `strict`, which is its

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import math
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.utilisation import HEADROOM
 from archlint.analysis.load.connections.callers import of_processes, time_in_bulkhead
 from archlint.analysis.load.instances import rate_of_one, scale
 from archlint.analysis.load.overload.breakers import FEW
-from archlint.common.records import replace
 from archlint.plugin import Call, Component, Known, Remedy, quoted_edit, show, stated
 from archlint.system.naming import name_targets
 

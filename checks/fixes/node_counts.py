@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds, fewest
 from archlint.analysis.formulas.utilisation import BUSY
@@ -12,7 +14,6 @@ from archlint.analysis.usage.node_pools import Room, nodes_with_room, rooms_of
 from archlint.analysis.usage.resources import usages
 from archlint.analysis.usage.survivors import guests_of
 from archlint.checks.fixes.replica_counts import consumers_for_replicas, edit_instances
-from archlint.common.records import replace
 from archlint.plugin import Component, Known, Remedy, Service, either, quoted_edit, stated
 
 

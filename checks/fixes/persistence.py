@@ -6,12 +6,13 @@ A primary that restarts before a failover keeps its role, and its replicas copy 
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.machines import is_managed
 from archlint.analysis.replication.documented_setups import Setup
 from archlint.analysis.settings.configuration import Setting, flag
 from archlint.analysis.settings.stated_settings import StatedSettings
 from archlint.analysis.technology import known_technology, runs
-from archlint.common.records import replace
 from archlint.plugin import NONE, Cache, Component, stated
 
 _INSTRUCTION = ". Give each node an append-only file on a persistent disk"

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from msgspec.structs import replace
+
 from archlint.analysis.availability.domains import HOST
 from archlint.analysis.load.instances import instances_field, must_run_alone, zones
 from archlint.analysis.machines import is_managed
@@ -44,7 +46,6 @@ from archlint.checks.fixes.replication import (
 )
 from archlint.checks.fixes.settings import quote_settings, setting_field
 from archlint.checks.fixes.zone_lists import in_new_zones, names_in_brackets, zones_to_state
-from archlint.common.records import replace
 from archlint.fix import joined, manual_step, only_precautions
 from archlint.plugin import (
     NONE,

@@ -7,12 +7,13 @@ import math
 import re
 from collections.abc import Iterable
 
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.load.partition_keys import Key, key_of
 from archlint.analysis.load.partitions.hot_keys import hot_key, is_split_somehow, shortfalls_of_key
 from archlint.analysis.protections.model import Shortfall, assumed_by
 from archlint.common.phrases import upper_first
-from archlint.common.records import replace
 from archlint.fix import Alternative, FieldEdit, in_lower_case
 from archlint.plugin import (
     ERROR,

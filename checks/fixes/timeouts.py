@@ -6,6 +6,8 @@ import math
 from collections import deque
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_durations, round_up
 from archlint.analysis.memo import once
@@ -22,7 +24,6 @@ from archlint.analysis.timing.retry_policy import (
 )
 from archlint.analysis.timing.slow_targets import Work, rounds, tries_of_slow
 from archlint.checks.fixes.alternatives import listed_changes, with_edits_of
-from archlint.common.records import dataclass
 from archlint.fix import joined
 from archlint.plugin import Call, Caller, Component, Fix, Known, Remedy, edit, stated
 from archlint.system.implied_calls import ways_in
@@ -59,8 +60,7 @@ _MOST_RAISED_WITH_CYCLE = 100
 """After this many longer timeouts, advice stops following callers that form a cycle."""
 
 
-@dataclass(frozen=True, slots=True)
-class _TimeoutChanges:
+class _TimeoutChanges(Struct, frozen=True):
     """Distinct changes for one sentence: the `first`, which it may name, and the `later` ones joined as one fix.
 
     All findings of a service share them, so none of them has to walk through the changes of all its calls.
@@ -79,16 +79,14 @@ class _TimeoutChanges:
         return cls(first, with_edits_of("", distinct[len(first) :]), len(distinct))
 
 
-@dataclass(frozen=True, slots=True)
-class _TimeoutPlan:
+class _TimeoutPlan(Struct, frozen=True):
     """The timeout of each call of a request in seconds, and the most attempts that a call keeps."""
 
     timeouts: Mapping[Call, float]
     max_attempts: int
 
 
-@dataclass(frozen=True, slots=True)
-class NewTimeouts:
+class NewTimeouts(Struct, frozen=True):
     """An instruction to change timeouts. It has a `caveat` if it cuts one whose target has no known latency."""
 
     instruction: Remedy

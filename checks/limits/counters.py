@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from dataclasses import dataclass  # noqa: TID251
+
+from msgspec.structs import replace
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
@@ -11,7 +14,6 @@ from archlint.analysis.limits.counters import CounterRange, counts_only_signed, 
 from archlint.analysis.limits.forecasts import Forecast, forecast_for
 from archlint.checks.findings.forecast_evidence import forecast_evidence
 from archlint.checks.findings.harms import OUTAGE
-from archlint.common.records import dataclass, replace
 from archlint.common.time_units import DAY, MONTH
 from archlint.plugin import (
     ERROR,

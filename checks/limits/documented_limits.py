@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.technology import LIMIT_KEYS, may_have_limits
 from archlint.checks.fixes.purposes import WITHIN_LIMIT
-from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.thresholds import Threshold, at_least, exceeds, round_down
@@ -10,7 +12,6 @@ from archlint.analysis.timing.retry_policy import gets_rare, retried_on
 from archlint.analysis.values import Known, unless_undecided
 from archlint.checks.fixes.purposes import WITHIN_LIMIT
 from archlint.checks.limits.sentences import rate_with_noun
-from archlint.common.records import replace
 from archlint.common.time_units import MINUTE
 from archlint.plugin import (
     ERROR,

@@ -8,6 +8,8 @@ from __future__ import annotations
 import math
 from collections.abc import Callable
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.thresholds import NEAR, round_down
 from archlint.analysis.load.partition_keys import Key, key_of
 from archlint.analysis.load.partitions.busiest_units import BusiestUnit, Relief, is_keyed_by_prefix
@@ -17,7 +19,6 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import behaves, keeps_objects, limits_in_plan
 from archlint.checks.fixes.settings import quote_settings
 from archlint.checks.fixes.split_keys import finer_key_than, quoted_name, replace_key
-from archlint.common.records import dataclass
 from archlint.fix import in_lower_case
 from archlint.plugin import Cache, Component, Remedy, Topic, edit, either, given, implied_edit, quoted_edit, stated
 lazy from archlint.analysis.formulas.skew import keys_for_even_partitions
@@ -35,8 +36,7 @@ def raise_count(component: Component, count: int) -> Remedy:
     return f". Also raise `{field}` to " + edit(field, count, component)
 
 
-@dataclass(frozen=True, slots=True)
-class Hotspot:
+class Hotspot(Struct, frozen=True):
     """A component's `busiest` partition, shard or row.
 
     `room` is the largest share of the writes (or reads, if `of_reads`) that it can handle. `more_units` writes the

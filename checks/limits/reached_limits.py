@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
+from dataclasses import dataclass  # noqa: TID251
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds, quotient
 from archlint.analysis.technology import LIMIT_KEYS, may_have_limits
 from archlint.common.phrases import upper_first
-from archlint.common.records import dataclass
 from archlint.fix import in_lower_case
 from archlint.plugin import (
     INFO,

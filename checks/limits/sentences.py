@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from msgspec import Struct
+
 from archlint.common.phrases import upper_first
-from archlint.common.records import dataclass
 from archlint.plugin import Call, show
 from archlint.system.naming import name_element
 lazy from archlint.analysis.limits.figures import Figure
@@ -185,8 +186,7 @@ SENTENCES: Mapping[str, str] = {
 """Templates by the meaning of a value. `{0}`, `{1}` and so on name what was measured, or where it was found."""
 
 
-@dataclass(frozen=True, slots=True)
-class _Amount:
+class _Amount(Struct, frozen=True):
     """A value as text. `{figure:writes}` says what a rate counts: `12k writes/s`."""
 
     text: str

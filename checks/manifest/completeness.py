@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass  # noqa: TID251
+
 from archlint.analysis.analyses import Analyses
 from archlint.common.phrases import counted
-from archlint.common.records import dataclass
 from archlint.plugin import INFO, Evaluation, Evidence, Finding, Iterator, Options, check, show
 
 

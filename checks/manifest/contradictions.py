@@ -5,6 +5,9 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import Any
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.measurements import measured_availability
 from archlint.analysis.formulas.tail import quantiles_of
@@ -18,7 +21,6 @@ from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import does, is_home_made, known_technology
 from archlint.analysis.zero_values import impossible_zeros
 from archlint.common.phrases import listed_names
-from archlint.common.records import dataclass, replace
 from archlint.fix import joined, named_edit
 from archlint.plugin import (
     ERROR,
@@ -62,8 +64,7 @@ _PERCENTILES = ("p50", "p90", "p95", "p99", "p999")
 MEASURE_AGAIN = "Measure both values again and update the manifest."
 
 
-@dataclass(frozen=True, slots=True)
-class Contradiction:
+class Contradiction(Struct, frozen=True):
     """The field to correct, the problem in words, the conflicting values, and the fix."""
 
     field: str

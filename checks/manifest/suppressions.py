@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import dataclass  # noqa: TID251
 
 from archlint.analysis.analyses import Analyses
 from archlint.common.phrases import listed
-from archlint.common.records import dataclass
 from archlint.plugin import WARNING, Finding, Ignore, Iterator, Options, Trait, Waiver, check, either
 
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.changes import classes_of, is_of_database
 from archlint.analysis.formulas.utilisation import BUSY
@@ -15,7 +17,6 @@ from archlint.analysis.operations.signals import shows
 from archlint.analysis.replication.failover import has_two_failovers
 from archlint.analysis.usage.resources import throughput_used
 from archlint.common.phrases import counted
-from archlint.common.records import dataclass
 from archlint.plugin import (
     INFO,
     NONE,
@@ -221,8 +222,7 @@ def alerts_without_runbooks(system: System, analyses: Analyses) -> Iterator[Find
     )
 
 
-@dataclass(frozen=True, slots=True)
-class _ManualRecovery:
+class _ManualRecovery(Struct, frozen=True):
     """A recovery that must be done by hand. `limit` is a phrase such as " within its RTO of 5m", or ""."""
 
     at: Element

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import math
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
 from archlint.analysis.operations.buffers import (
@@ -21,7 +23,6 @@ from archlint.analysis.primitives.message_loss import is_disposable
 from archlint.analysis.settings.meanings import unit_factor
 from archlint.checks.findings.assumed_harm import assume_outage_matters
 from archlint.checks.fixes.outboxes import advise_outbox
-from archlint.common.records import replace
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import dataclass  # noqa: TID251
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds, quotient, round_down, round_up
@@ -12,7 +13,6 @@ from archlint.analysis.settings.meanings import bytes_in, setting_for
 from archlint.analysis.technology import runs
 from archlint.checks.findings.forecast_evidence import forecast_evidence
 from archlint.checks.findings.harms import OUTAGE
-from archlint.common.records import dataclass
 from archlint.common.time_units import DAY, MONTH
 from archlint.plugin import (
     ERROR,

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.changes import classes_of, is_of_database, reaches_all_at_once, time_to_restore
 from archlint.analysis.availability.downtime import Budget
@@ -14,7 +17,6 @@ from archlint.analysis.requests.graph import shared_graph
 from archlint.checks.fixes.purposes import NOT_ALL_AT_ONCE
 from archlint.checks.operations.rollout_advice import release_in_steps
 from archlint.common.phrases import listed_names
-from archlint.common.records import dataclass, replace
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -47,8 +49,7 @@ _VALIDATE = " Also validate each change before rollout, and mark it as `validate
 MAX_NAMED = 3
 
 
-@dataclass(frozen=True, slots=True)
-class _AffectedFlow:
+class _AffectedFlow(Struct, frozen=True):
     """A flow that a bad change can take down. `taker` is the flow's first component that receives the change."""
 
     flow: Flow

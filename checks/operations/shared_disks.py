@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.shared_disks import Neighbour, alert_of, crowded_by, neighbours_of
 from archlint.checks.findings.assumed_harm import assume_data_matters
-from archlint.common.records import replace
 from archlint.plugin import (
     WARNING,
     Broker,

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import math
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.overload.mitigations import refuses_excess
@@ -22,7 +24,6 @@ from archlint.analysis.primitives.cold_caches import (
 )
 from archlint.analysis.primitives.joint_writes import keeps_objects
 from archlint.checks.primitives.cold_pools import full_pools
-from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.guaranteed import Capability, Missing, has_one_consumer, missing
 from archlint.analysis.duplicates.harm import harm_of_call
@@ -15,7 +17,6 @@ from archlint.analysis.technology import behaves, is_relational, runs
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.findings.default_round_trips import with_default_round_trips
 from archlint.checks.fixes.alternatives import quoted_on_each, with_alternative
-from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     NONE,

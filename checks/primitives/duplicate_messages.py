@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable
 
+from msgspec.structs import replace
+
 from archlint.analysis.duplicates.causes import (
     Conflict,
     Crash,
@@ -60,7 +62,6 @@ from archlint.checks.fixes.alternatives import (
 )
 from archlint.checks.primitives.intervals import show_every
 from archlint.common.phrases import listed, listed_names
-from archlint.common.records import replace
 from archlint.fix import joined
 from archlint.plugin import (
     NONE,

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from operator import itemgetter
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.detection import (
     Duplicate,
@@ -22,7 +24,6 @@ from archlint.analysis.timing.retries import key_of
 from archlint.checks.findings.severity_tables import grade
 from archlint.checks.primitives.duplicate_messages import describe, shared_key_finding
 from archlint.checks.primitives.duplicate_severities import SEVERITIES, states_no_write
-from archlint.common.records import replace
 from archlint.fix import Alternative, Fix, Remedy, joined
 from archlint.plugin import (
     ERROR,

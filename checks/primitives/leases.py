@@ -6,6 +6,8 @@ import math
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.harm import Harm, harm_of_message
 from archlint.analysis.duplicates.redelivery import ACKS_LATE, acknowledges_late, runs_jobs
@@ -29,7 +31,6 @@ from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.findings.citations import cite_limit
 from archlint.checks.fixes.settings import CLIENT_SCOPES, set_settings
 from archlint.checks.primitives.intervals import show_every
-from archlint.common.records import replace
 from archlint.fix import Fix, as_fix
 from archlint.plugin import (
     ERROR,

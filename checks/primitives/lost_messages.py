@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.lost_messages import (
     ORDINARY_OUTAGE,
@@ -13,7 +15,6 @@ from archlint.analysis.lost_messages import (
 from archlint.analysis.primitives.joint_writes import writes_with
 from archlint.checks.fixes.dead_letter_queues import without_a_queue
 from archlint.checks.fixes.outboxes import advise_failing, can_use_outbox
-from archlint.common.records import replace
 from archlint.fix import Fix, as_fix, manual_step
 from archlint.plugin import (
     WARNING,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime
+from dataclasses import dataclass  # noqa: TID251
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import dated_fields, holder_of, of_protection, shown_at, verification_of
@@ -10,7 +11,6 @@ from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.memo import once
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.common.phrases import upper_first
-from archlint.common.records import dataclass
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

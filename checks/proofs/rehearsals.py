@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import dataclass  # noqa: TID251
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
@@ -10,7 +11,6 @@ from archlint.analysis.evidence import latest, of_control, of_experiment, of_reh
 from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.operations.survived_zones import spreads_over_unnamed_zones, survived_zones
 from archlint.common.phrases import first_few, listed_names
-from archlint.common.records import dataclass
 from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,

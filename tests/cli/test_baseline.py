@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.engine import exit_codes, session
 from archlint.engine.findings.results import Fault, Report
 from archlint.engine.request import Request

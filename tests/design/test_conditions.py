@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 import yaml
 from click.testing import CliRunner
+from msgspec.structs import replace
 
 from archlint.cli.main import group
-from archlint.common.records import replace
 from archlint.design import result
 from archlint.design.clouds import CLOUDS
 from archlint.design.latencies import in_sequence

@@ -8,9 +8,9 @@ from functools import cache
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 from archlint.analysis.formulas.pareto import front
-from archlint.common.records import replace
 from archlint.design.capabilities import IN_CODE, MEANS
 from archlint.design.offers import Offers
 from archlint.design.requirements import Requirements, requirements_of

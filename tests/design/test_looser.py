@@ -7,8 +7,8 @@ import random
 from collections.abc import Iterator
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.design.capabilities import IN_CODE, MEANS
 from archlint.design.offers import Offers
 from archlint.design.requirements import External, Requirements

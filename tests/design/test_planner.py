@@ -7,8 +7,8 @@ The application of `kv_with_cache` is left out, and ScyllaDB replaces its read-o
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.design.choices import Choice, RegionLayout
 from archlint.design.offers import Offers
 from archlint.design.requirements import Requirements

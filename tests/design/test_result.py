@@ -3,8 +3,8 @@
 from types import SimpleNamespace
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.design.result import _rules_out_design
 from archlint.plugin import WARNING
 from archlint.testing import lint, whole

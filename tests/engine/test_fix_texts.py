@@ -5,8 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.running.visiting import Visit

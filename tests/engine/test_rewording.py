@@ -10,8 +10,8 @@ from functools import cache, partial
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.engine.exit_codes import exit_code
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.live import fixes, instructions

@@ -2,7 +2,8 @@
 
 import re
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.report.findings.question_choice import choose_questions
 
 

@@ -11,12 +11,12 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.graph import CYCLE_STARTS, Graph, cyclic_components, path_in, reachable
-from archlint.common.records import dataclass
 
 
-@dataclass(frozen=True, slots=True)
-class Need[N: Hashable, W]:
+class Need[N: Hashable, W](Struct, frozen=True):
     """A start-up dependency: `source` waits until one of the alternatives is up. `why` is for the caller's use."""
 
     source: N
@@ -24,8 +24,7 @@ class Need[N: Hashable, W]:
     why: W
 
 
-@dataclass(frozen=True, slots=True)
-class NeedCycle[N: Hashable, W]:
+class NeedCycle[N: Hashable, W](Struct, frozen=True):
     """A cycle of needs that are never met.
 
     `needs[i]` leads from `members[i]` to the next, the last one back to the first. `others` also wait for the members,

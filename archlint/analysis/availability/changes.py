@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.analysis.load.instances import fewest, zones
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass
 from archlint.common.time_units import YEAR
 from archlint.manifest.field_paths import key_route
 from archlint.system.elements import NONE, Component, System, stated
@@ -17,16 +18,14 @@ DATABASE = frozenset({"schema", "schemas", "database", "migration", "migrations"
 """Classes of change that reach a whole store at once: a table cannot be given to 1% of the users first."""
 
 
-@dataclass(frozen=True, slots=True)
-class Share:
+class Share(Struct, frozen=True):
     """The share of users that a bad change reaches before it is noticed: `least` if each step is watched in full."""
 
     least: float
     most: float
 
 
-@dataclass(frozen=True, slots=True)
-class Change:
+class Change(Struct, frozen=True):
     """A class of changes of a system: changes a year, the share of bad ones, and the seconds to restore after one."""
 
     system: System

@@ -17,6 +17,9 @@ from functools import cached_property
 from operator import attrgetter
 from typing import Literal
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.availability.domains import HOST, SOFTWARE, WIDE, Domain
 from archlint.analysis.availability.downtime import Budget, Failure, Failures, share_of_one_node, with_stated_recovery
 from archlint.analysis.availability.losses import Instance, Losses, Node, Together, Undecided
@@ -33,7 +36,7 @@ from archlint.analysis.requests.slo_scope import SloScope, fronts_of, has_defaul
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
 from archlint.common.phrases import listed_names
-from archlint.common.records import dataclass, field, replace
+from archlint.common.records import compare_without
 from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Cache, Component, Datastore, Dependency, External, Flow, System, given, stated
 lazy from archlint.analysis.availability.cycles import Cycle, dependency_cycles
@@ -56,8 +59,7 @@ workspaces take linear time.
 """
 
 
-@dataclass(frozen=True, slots=True)
-class Hit:
+class Hit(Struct, frozen=True):
     """A flow that a loss stops, and the share of its requests that need what is lost. `flow` is None in a draft."""
 
     entry: Component
@@ -66,8 +68,8 @@ class Hit:
     budget: Budget | None
 
 
-@dataclass(frozen=True, slots=True)
-class SinglePoint:
+@compare_without("_worst")
+class SinglePoint(Struct, frozen=True):
     """An instance or a domain whose loss alone stops flows.
 
     `components` are those that this loss stops and no smaller loss does, in the order of the manifest.
@@ -92,7 +94,7 @@ class SinglePoint:
     critical: bool = False
     planned: bool = False
     best_effort: bool = False
-    _worst: Hit | None = field(default=None, compare=False)
+    _worst: Hit | None = None
 
     def __post_init__(self) -> None:
         # Checks ask for it many times, and a loss may stop a thousand flows.
@@ -199,16 +201,14 @@ class SinglePoint:
 type _DomainInSystem = tuple[Domain, System]
 
 
-@dataclass(frozen=True, slots=True)
-class _DomainLoss:
+class _DomainLoss(Struct, frozen=True):
     """What a domain stops through one system. `elsewhere`: alternatives in other systems that are lost with it."""
 
     hits: list[Hit]
     elsewhere: set[Component]
 
 
-@dataclass(frozen=True, slots=True)
-class _Solution:
+class _Solution(Struct, frozen=True):
     """The hits of each node and domain whose loss stops an entry, and all components that any entry uses."""
 
     hits: dict[Node, list[Hit]]

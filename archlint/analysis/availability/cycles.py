@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from math import prod
 
+from msgspec import Struct
+
 from archlint.analysis.availability.bootstrap import Need, unmet
 from archlint.analysis.formulas.graph import Graph, cyclic_components, shortest_cycle
 from archlint.analysis.requests.units import restriction_of
-from archlint.common.records import dataclass
 from archlint.system.elements import Call, Component, Dependency, Element, Service, System, stated
 
 IN_CYCLES = frozenset({"call", "publish", "consume", "depends_on", "backed_by"})
 """Kinds of edges that make a cycle. LAW127 follows what a component runs on and what recovers it."""
 
 
-@dataclass(frozen=True, slots=True)
-class Cycle:
+class Cycle(Struct, frozen=True):
     """The shortest cycle among components that reach each other.
 
     `edges[i]` leads from `members[i]` to the next member, and the last edge back to the first. The last edge is the one

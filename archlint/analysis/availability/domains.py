@@ -7,8 +7,9 @@ from collections.abc import Hashable, Iterable, Mapping
 from functools import cached_property
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.analysis.replication.members import unlisted_members
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, Datastore, External, System, stated
 
 WIDE = frozenset({"region", "provider", "account"})
@@ -21,8 +22,7 @@ SOFTWARE = frozenset({"image", "version", "software", "update_window"})
 """Kinds that all replicas of one component always share: they matter only for a component and its fallback."""
 
 
-@dataclass(frozen=True, slots=True)
-class Domain:
+class Domain(Struct, frozen=True):
     """A failure domain; one of the same kind and name is the same in every system of a run."""
 
     kind: str
@@ -61,8 +61,7 @@ def label_parts(element: Component | Domain) -> LabelParts:
     return f"{element.kind.replace('_', ' ').replace('-', ' ')} ", element.name
 
 
-@dataclass(frozen=True, slots=True)
-class Share:
+class Share(Struct, frozen=True):
     """The part of a component that is in a domain.
 
     `of` is the number of zones (or values in a domain's list) that hold instances, and `places` is how many of them are

@@ -10,6 +10,9 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Any
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.availability.domains import Domain, Topologies
 from archlint.analysis.availability.measurements import availability_bound, measured_availability, own_availability
 from archlint.analysis.load.overload.breakers import largest_single_cause
@@ -18,14 +21,12 @@ from archlint.analysis.replication.redundancy import Redundancy, redundancy
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.technology import logical_stores
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, replace
 from archlint.common.time_units import YEAR
 from archlint.system.elements import NONE, Component, Flow, stated
 lazy from archlint.knowledge.catalogue import Catalogue
 
 
-@dataclass(frozen=True, slots=True)
-class Failure:
+class Failure(Struct, frozen=True):
     """How often an element fails in a year, and the seconds that one failure lasts.
 
     `basis` describes where the values come from. `shown` means that the manifest declares a recovery no slower than
@@ -46,8 +47,7 @@ class Failure:
         return self.per_year * self.recovery
 
 
-@dataclass(frozen=True, slots=True)
-class Budget:
+class Budget(Struct, frozen=True):
     """The error budget of an SLO, in seconds of downtime. `in_window` is None if no window is set."""
 
     availability: float

@@ -12,6 +12,9 @@ from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from functools import cached_property
 from itertools import count
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.availability.cuts import SingleFailures, SinglePoint, is_wide
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.downtime import Budget, unmeasured_recovery, with_stated_recovery
@@ -33,13 +36,11 @@ from archlint.analysis.requests.covers import (
 )
 from archlint.analysis.requests.paths import Reliance, answers_fully, providers, reliance_on, with_callers
 from archlint.analysis.settings.switches import disabled_zone_redundancy
-from archlint.common.records import dataclass, replace
 from archlint.manifest.units import format_duration, format_quantity
 from archlint.system.elements import Component, Dependency, Element, Outside, Publish, Send, Topic, given
 
 
-@dataclass(frozen=True, slots=True)
-class ExpiredProtection:
+class ExpiredProtection(Struct, frozen=True):
     """A loss that stops flows `after` so many seconds. The recovery of its `point` is the rest of the outage."""
 
     point: SinglePoint

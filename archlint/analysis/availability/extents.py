@@ -10,12 +10,13 @@ from collections import Counter
 from collections.abc import Iterable
 from functools import cache
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.closures.widest import Closures, Edges
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.paths import Entry, alternatives, full_alternatives, passed_by, providers
 from archlint.analysis.requests.standbys import failover_targets
-from archlint.common.records import dataclass
 from archlint.system.elements import Component, Dependency, Flow
 
 EDGES_OF_ONE = 10
@@ -24,8 +25,7 @@ EDGES_OF_ONE = 10
 _FLOW_SPECIFIC_BIT = 1
 
 
-@dataclass(frozen=True, slots=True)
-class Extent:
+class Extent(Struct, frozen=True):
     """The size of what an entry can reach.
 
     `size` counts the components that requests may need; EDGES_OF_ONE edges count as one more. `entries` counts the

@@ -6,6 +6,9 @@ import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.availability.domains import Domain, Share, Topologies, places_known
 from archlint.analysis.availability.extents import Extents
 from archlint.analysis.availability.survival import (
@@ -40,7 +43,6 @@ from archlint.analysis.requests.paths import (
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import (
     Cache,
     Component,
@@ -55,15 +57,13 @@ from archlint.system.elements import (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Instance:
+class Instance(Struct, frozen=True):
     """Any one instance of a component."""
 
     of: Component
 
 
-@dataclass(frozen=True, slots=True)
-class Undecided:
+class Undecided(Struct, frozen=True):
     """Losses of one scope ("instance", "zone", "region", "domain") whose effect depends on fields that are missing."""
 
     of: Component
@@ -71,8 +71,7 @@ class Undecided:
     fields: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class Together:
+class Together(Struct, frozen=True):
     """A node that needs several entries: the entry at `position` in a list, and all after it."""
 
     position: int
@@ -81,8 +80,7 @@ class Together:
 type Node = Component | StoreLeader | Flow | Instance | Domain | Undecided | Together
 
 
-@dataclass(frozen=True, slots=True)
-class StaleCacheFallback:
+class StaleCacheFallback(Struct, frozen=True):
     """A cached response that covers the first `max_age` seconds of an outage; after that one of `others` must work."""
 
     max_age: float

@@ -7,6 +7,8 @@ from collections.abc import Hashable, Iterator, Sequence
 from functools import cached_property
 from itertools import pairwise
 
+from msgspec import Struct
+
 from archlint.analysis.availability.changes import Change, change, classes_of, reaches
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.element_availability import ElementAvailabilities
@@ -30,21 +32,18 @@ from archlint.analysis.replication.recovery import failover_time, repair_of
 from archlint.analysis.requests.paths import Reliance, needing_share, passed_by, share_of
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass
 from archlint.system.elements import Component, Dependency, External, Flow, Outside, Topic
 lazy from archlint.analysis.availability.cache_ages import CacheAges
 lazy from archlint.manifest.models.changes import ChangeSpec
 
 
-@dataclass(frozen=True, slots=True)
-class Core:
+class Core(Struct, frozen=True):
     """A component without its failover targets."""
 
     of: Component
 
 
-@dataclass(frozen=True, slots=True)
-class CachedWithin:
+class CachedWithin(Struct, frozen=True):
     """The event that something worked within the last `max_age` seconds, so that a cached response exists."""
 
     of: Component | StoreLeader | Core

@@ -7,6 +7,9 @@ import math
 from collections.abc import Hashable, Set
 from functools import cached_property
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.availability.changes import Change
 from archlint.analysis.availability.domains import Domain, Share, zone_counts
 from archlint.analysis.availability.downtime import share_of_one_node
@@ -31,7 +34,6 @@ from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.timing.proxies import has_standby
 from archlint.analysis.values import Known
 from archlint.analysis.zero_values import stopping_field, zero_count_field
-from archlint.common.records import dataclass, replace
 from archlint.common.time_units import YEAR
 from archlint.manifest.field_paths import key_route
 from archlint.system.elements import (
@@ -48,30 +50,26 @@ from archlint.system.elements import (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Own:
+class Own(Struct, frozen=True):
     """A component without its dependencies: its replicas, or all of it if it has an overall availability."""
 
     of: Component
 
 
-@dataclass(frozen=True, slots=True)
-class Leader:
+class Leader(Struct, frozen=True):
     """The event that a store has a leader, where only some requests need one."""
 
     of: Component
 
 
-@dataclass(frozen=True, slots=True)
-class Idle:
+class Idle(Struct, frozen=True):
     """The event that a request does not need the target: it does not make the call, or a cache answers."""
 
     call: Element
     share: float
 
 
-@dataclass(frozen=True, slots=True)
-class RetrySuccess:
+class RetrySuccess(Struct, frozen=True):
     """The event that a retry succeeds: with `chance` if single requests fail, and never in an outage."""
 
     call: Element
@@ -79,8 +77,7 @@ class RetrySuccess:
     chance: float
 
 
-@dataclass(frozen=True, slots=True)
-class Brief:
+class Brief(Struct, frozen=True):
     """The event that an outage of a part, which has lasted `since` seconds, has not yet lasted `until`.
 
     Repair times are exponential, so this is independent of the outage itself and of earlier spans.
@@ -91,8 +88,7 @@ class Brief:
     until: float
 
 
-@dataclass(frozen=True, slots=True)
-class CompletedFailover(Brief):
+class CompletedFailover(Brief, frozen=True):
     """The event that an outage has lasted `until` seconds, so that the failover to another component is done."""
 
 
@@ -114,8 +110,7 @@ Failing = Own | Leader | Instance | Domain | Undecided
 type FalliblePart = Failing | Idle | RetrySuccess | Brief | Change
 
 
-@dataclass(frozen=True, slots=True)
-class Whole:
+class Whole(Struct, frozen=True):
     """The model of a part that has a single availability estimate."""
 
     figure: Figure
@@ -128,8 +123,7 @@ class Whole:
         return self.figure.at(view)
 
 
-@dataclass(frozen=True, slots=True)
-class Copies:
+class Copies(Struct, frozen=True):
     """The model of copies of which enough must work, in the failure domains that hold some of them.
 
     `copy` is the availability of one copy. `common` is 1 minus the share of failures that affect all copies together.

@@ -10,13 +10,14 @@ from collections.abc import Callable, Iterator, Mapping
 from functools import cache, cached_property
 from typing import Literal
 
+from msgspec import Struct
+
 from archlint.analysis.replication.failover import coordinates
 from archlint.analysis.replication.recovery import response_time
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.requests.paths import entries_of_draft, is_on_path, with_callers
 from archlint.analysis.requests.slo_scope import SloScope, is_critical
 from archlint.analysis.requests.units import restriction_of
-from archlint.common.records import dataclass
 from archlint.system.elements import (
     NONE,
     Cache,
@@ -42,8 +43,7 @@ _REMEDY_FIELDS = {"publish": "on_failure", "through": "through", "lock": "store"
 """By kind of edge, the field that takes it off the path of requests, where that field is not `fallback`."""
 
 
-@dataclass(frozen=True, slots=True)
-class Crossing:
+class Crossing(Struct, frozen=True):
     """A request of the data path that calls a component of the control plane.
 
     `bridge` is what answers instead: "nothing"; a "copy", for `max_age` seconds; or "unknown", because `field` is not

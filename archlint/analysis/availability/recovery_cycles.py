@@ -13,13 +13,15 @@ from functools import cached_property
 from itertools import islice, pairwise
 from typing import Any, Literal
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.availability.bootstrap import Need, NeedCycle, unmet_cycles
 from archlint.analysis.availability.losses import Losses
 from archlint.analysis.formulas.graph import Graph, cyclic_components, path_in
 from archlint.analysis.formulas.requirements import Group, Requirements
 from archlint.analysis.requests.paths import alternatives
 from archlint.analysis.requests.units import restriction_of
-from archlint.common.records import dataclass, replace
 from archlint.manifest.absent import present
 from archlint.manifest.field_paths import key_route
 from archlint.system.build import listed
@@ -59,8 +61,7 @@ _RTO_DOMAIN_KINDS = ("host", "rack", "zone", "region", "provider", "account")
 """Kinds of domain for whose loss a store may declare an RTO."""
 
 
-@dataclass(frozen=True, slots=True)
-class Why:
+class Why(Struct, frozen=True):
     """The reason why a component needs another: the kind of need, and the item and field that declare it.
 
     `partly` means that only some of its requests have the need.
@@ -75,8 +76,7 @@ class Why:
 type ComponentNeed = Need[Component, Why]
 
 
-@dataclass(frozen=True, slots=True)
-class RecoveryCycle:
+class RecoveryCycle(Struct, frozen=True):
     """A cycle of components that need each other to recover.
 
     `needs[i]` leads from `members[i]` to the next member. The last need closes the cycle.

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import math
 
+from msgspec import Struct
+
 from archlint.analysis.availability.domains import SOFTWARE, Domain, Share, Topologies, primary_stands_in
 from archlint.analysis.formulas.quorums import majority
 from archlint.analysis.orchestration import HOSTS
@@ -18,14 +20,12 @@ from archlint.analysis.requests.covers import Outage, cover_of_failover, cover_o
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.analysis.technology import server_of
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, Network, Service, Topic, stated
 
 _KINDS_WITH_INSTANCES = (Service, Datastore, Cache, Broker, Topic)
 
 
-@dataclass(frozen=True, slots=True)
-class Fate:
+class Fate(Struct, frozen=True):
     """The effect of a loss: nothing, or an outage (`lost`) unless all `rescuers` work.
 
     `rescuers` are failover targets or controllers. `unknown` names the missing fields that would decide.

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.capabilities.requirements import Entrance
 from archlint.analysis.requests.units import Step, Unit, units_of
 from archlint.analysis.technology import served_at
-from archlint.common.records import dataclass
 from archlint.system.elements import (
     Cache,
     Call,
@@ -22,8 +23,7 @@ from archlint.system.elements import (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Journey:
+class Journey(Struct, frozen=True):
     """The components, calls and messages that requests from one entrance reach.
 
     Each tuple is in the order in which the requests arrive. `components` begins with the entry.

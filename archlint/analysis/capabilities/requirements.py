@@ -5,9 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.requests.paths import entries_of_draft
 from archlint.analysis.requests.slo_scope import is_best_effort
-from archlint.common.records import dataclass
 from archlint.knowledge.blocks.names import CAPABILITIES, Capability
 from archlint.manifest.units import UnitError, parse_quantity
 from archlint.system.elements import Component, Element, Flow, System, stated
@@ -19,8 +20,7 @@ PARAMETERS = {"BoundedStaleness": "5s", "FaultTolerance": "2"}
 """Capabilities that take an argument, with an example."""
 
 
-@dataclass(frozen=True, slots=True)
-class Requirement:
+class Requirement(Struct, frozen=True):
     """A capability that a flow or the whole system requires. `at` is that flow or system.
 
     `figure` is the duration of BoundedStaleness in seconds, or the number of failures of FaultTolerance.
@@ -36,8 +36,7 @@ class Requirement:
         return f"requires[{self.index}]"
 
 
-@dataclass(frozen=True, slots=True)
-class Misnamed:
+class Misnamed(Struct, frozen=True):
     """A label in `requires` that names no capability, or has a wrong or missing argument.
 
     `capability` is the capability that was meant, if that is known.
@@ -49,8 +48,7 @@ class Misnamed:
     capability: Capability | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Entrance:
+class Entrance(Struct, frozen=True):
     """A component where requests enter, and their flow. `flow` is None in a system that declares no flow."""
 
     component: Component

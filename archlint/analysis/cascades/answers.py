@@ -9,6 +9,8 @@ from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import product
 
+from msgspec import Struct
+
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.losses import Losses
 from archlint.analysis.availability.losses import Node as LossNode
@@ -21,61 +23,52 @@ from archlint.analysis.requests.paths import passed_by, with_callers
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.analysis.requests.units import NO_FLOW, Unit, causes_of, may_make, restriction_of, units_of
 from archlint.analysis.usage.survivors import guests_of, lost_shards
-from archlint.common.records import dataclass
 from archlint.system.elements import Broker, Call, Component, Consume, Dependency, Flow, Send, Service, given
 
 
-@dataclass(frozen=True, slots=True)
-class Alone:
+class Alone(Struct, frozen=True):
     """A node for a component without its failover targets."""
 
     of: Component
 
 
-@dataclass(frozen=True, slots=True)
-class Refusal:
+class Refusal(Struct, frozen=True):
     """A node that works for the share of requests that the component does not reject."""
 
     of: Component
 
 
-@dataclass(frozen=True, slots=True)
-class Gone:
+class Gone(Struct, frozen=True):
     """A node for something lost, which never works."""
 
 
-@dataclass(frozen=True, slots=True)
-class AnyOf:
+class AnyOf(Struct, frozen=True):
     """A node that works if one of its members answers."""
 
     members: tuple[Component, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class InTime:
+class InTime(Struct, frozen=True):
     """A node that works if the call's answer comes before its timeout; with a flow, only for that flow."""
 
     of: Call | tuple[Flow, Call]
 
 
-@dataclass(frozen=True, slots=True)
-class Connection:
+class Connection(Struct, frozen=True):
     """A node that works if a request gets a connection from the call's full pool. The share `refused` gets none."""
 
     of: Call
     refused: float
 
 
-@dataclass(frozen=True, slots=True)
-class _NodeForFlow:
+class _NodeForFlow(Struct, frozen=True):
     """A node as the requests of one flow use it."""
 
     flow: Flow
     node: Node
 
 
-@dataclass(frozen=True, slots=True)
-class Message:
+class Message(Struct, frozen=True):
     """A node that works if the consumer handles a message, for which it uses only these edges."""
 
     consumer: Component

@@ -10,6 +10,9 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator, Mapping
 
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.analysis.cascades.answers import Connection, FailureRates, Late
 from archlint.analysis.cascades.contention import Contention, by_call, can_fill, has_workers_or_pools
 from archlint.analysis.cascades.delays import Delays, DelaySources
@@ -42,7 +45,6 @@ from archlint.analysis.load.overload.mitigations import readers_hold_back, sheds
 from archlint.analysis.load.rates.propagation import Amount, RunningSum
 from archlint.analysis.technology import receivers, served_at
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, field, replace
 from archlint.system.elements import NONE, Cache, Call, Component, Service, Topic, stated
 
 ROUNDS = 200
@@ -57,8 +59,7 @@ _PROBE_LOAD = Amount(RunningSum(3.0), RunningSum(1.0), RunningSum(1.0))
 """A load that shows whether a component has a known capacity."""
 
 
-@dataclass(frozen=True, slots=True)
-class OutOfSlots:
+class OutOfSlots(Struct, frozen=True):
     """A service or network whose workers are held by requests that wait for these calls.
 
     `waiting` is the number of such requests, and infinite without a timeout. `other` is the workers that the rest of
@@ -80,8 +81,7 @@ class OutOfSlots:
         return 1.0 - self.slots / (self.waiting + self.other) if rejects else 1.0
 
 
-@dataclass(slots=True)
-class Cascade:
+class Cascade(Struct):
     """The state after a loss: the share that each component rejects (1: down), who failed next, and the answers.
 
     `added` has the requests per second that components get on top of their usual load. With `unstated`, calls that

@@ -6,6 +6,8 @@ import math
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property, partial
 
+from msgspec.structs import replace
+
 from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.cascades.delays import Delays, DelaySources, mean
 from archlint.analysis.cascades.held_slots import fills_its_bulkhead, holds_a_slot
@@ -37,7 +39,6 @@ from archlint.analysis.timing.proxies import longest_wait
 from archlint.analysis.timing.retry_policy import request_limit_on
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.system.elements import (
     Cache,
     Call,

@@ -9,6 +9,8 @@ import math
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 
+from msgspec import Struct, field
+
 from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.cascades.held_slots import holds_a_slot, is_bounded
 from archlint.analysis.cascades.occupancy import FullPool
@@ -21,7 +23,6 @@ from archlint.analysis.timing.proxies import default_wait
 from archlint.analysis.timing.retry_policy import path_limit, request_limit, try_limit
 from archlint.analysis.timing.slow_targets import rounds, time_waited
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, field
 from archlint.system.elements import Cache, Call, Component, Dependency, Flow, Topic, given, works
 lazy from archlint.analysis.load.capacity import Capacity
 lazy from archlint.analysis.timing.retries import Retries
@@ -34,8 +35,7 @@ MOST_TIMES = 32
 """The most different waits that are kept. Beyond it, the longer waits are merged at their mean."""
 
 
-@dataclass(frozen=True, slots=True)
-class DelaySources:
+class DelaySources(Struct, frozen=True):
     """What makes calls wait.
 
     With `down`, the components that are down hang. `shares` has the share of hung instances of other components.

@@ -6,6 +6,8 @@ import math
 from collections.abc import Callable, Iterator
 from functools import cache
 
+from msgspec import Struct
+
 from archlint.analysis.cascades.delays import Delays, Wait
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.rates.offered_load import Load
@@ -13,15 +15,13 @@ from archlint.analysis.requests.units import request_makes
 from archlint.analysis.timing.balancers import Balancer, balancer_of
 from archlint.analysis.timing.proxies import passes_on
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass
 from archlint.system.elements import Call, Component, Flow
 
 NOTICEABLE = 0.01
 """Ejection counts if all instances are out for at least this share of the time."""
 
 
-@dataclass(frozen=True, slots=True)
-class EjectedComponent:
+class EjectedComponent(Struct, frozen=True):
     """A component whose balancer ejects all its instances for the share `refused` of the time.
 
     `late` is the requests per second that take longer than the balancer waits.

@@ -7,6 +7,8 @@ import sys
 from collections import ChainMap
 from collections.abc import Iterable, Iterator, Mapping
 
+from msgspec import Struct
+
 from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.cascades.cascade import Cascade, OutageModel, answers_after, delays_in
 from archlint.analysis.cascades.delays import Delays
@@ -15,12 +17,10 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.timing.proxies import annotated_wait, longest_wait
 from archlint.analysis.timing.retry_policy import given_up_after, request_limit
-from archlint.common.records import dataclass
 from archlint.system.elements import Call, Client, Component, Flow
 
 
-@dataclass(frozen=True, slots=True)
-class Expired:
+class Expired(Struct, frozen=True):
     """A component that takes up to `takes` seconds, while its caller waits only for `limit`.
 
     `call` is None for the users of a flow. `share` is the share that comes too late, of the requests that the component

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from msgspec import Struct, field
+
 from archlint.analysis.cascades.limits import Use, fullest_use, limit_use, serves_under_overload
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.capacity import ThroughputLimit
@@ -14,12 +16,10 @@ from archlint.analysis.load.rates.propagation import NOTHING, Amount, RunningSum
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.usage.capacities import Amounts, capacity_usages
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, field
 from archlint.system.elements import Cache, Call, Component, Datastore
 
 
-@dataclass(frozen=True, slots=True)
-class TakenOver:
+class TakenOver(Struct, frozen=True):
     """The load of a component after the loss of `lost`, and its capacity. `calls` bring the added load."""
 
     lost: Component
@@ -37,8 +37,7 @@ class TakenOver:
         return exceeds(self.use.load, self.use.capacity) and not exceeds(self.before, capacity_before)
 
 
-@dataclass(slots=True)
-class _AddedLoad:
+class _AddedLoad(Struct):
     amount: Amount = field(default_factory=Amount)
     calls: list[Call] = field(default_factory=list)
 

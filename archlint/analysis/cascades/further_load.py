@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 
+from msgspec.structs import replace
+
 from archlint.analysis.cascades.fallback_load import TakenOver, taken_over, taking
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.load.rates.known_load import AssumedTraffic, defaults_of
@@ -17,7 +19,6 @@ from archlint.analysis.load.rates.pace import is_off_peak
 from archlint.analysis.load.rates.propagation import Amount, Solution, solve
 from archlint.analysis.requests.paths import alternatives, with_callers
 from archlint.analysis.requests.standbys import failover_targets
-from archlint.common.records import replace
 from archlint.system.elements import Cache, Call, Component, Service, System
 lazy from archlint.analysis.cascades.answers import FailureRates
 lazy from archlint.analysis.cascades.cascade import Loss, OutageModel, cascade

@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Set
 
+from msgspec import Struct
+
 from archlint.analysis.availability.domains import Domain, Topologies
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.capacity import ThroughputLimit
@@ -15,7 +17,6 @@ from archlint.analysis.load.rates.propagation import NOTHING, Amount
 from archlint.analysis.usage.capacities import Amounts, capacity_usages, limit_shares, rate_of
 from archlint.analysis.usage.model import fullest
 from archlint.analysis.usage.survivors import Outage, Scenario
-from archlint.common.records import dataclass
 from archlint.system.elements import (
     Broker,
     Cache,
@@ -27,8 +28,7 @@ from archlint.system.elements import (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Use:
+class Use(Struct, frozen=True):
     """The load and the capacity of a component, per second. `left` is its working instances, if known.
 
     `taken` is the share of a store that other kinds of access use. `capacity` is what they leave. `field` sets it.

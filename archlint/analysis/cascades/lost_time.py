@@ -9,6 +9,8 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence, Set
 
+from msgspec import Struct
+
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.element_availability import USUAL_COMMON_CAUSE
 from archlint.analysis.availability.losses import Instance
@@ -16,13 +18,11 @@ from archlint.analysis.availability.parts import Brief, Copies, Failing, Leader,
 from archlint.analysis.cascades.stopping import Element, SharedFate
 from archlint.analysis.formulas.reliability import redundant
 from archlint.analysis.replication.recovery import failover_time
-from archlint.common.records import dataclass
 from archlint.system.elements import Broker, Component, given, stated
 lazy from archlint.analysis.cascades.cascade import OutageModel
 
 
-@dataclass(frozen=True, slots=True)
-class Ends:
+class Ends(Struct, frozen=True):
     """A low and a high share: of time, without and with common causes, or of requests."""
 
     low: float

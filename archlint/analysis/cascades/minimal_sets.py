@@ -13,6 +13,9 @@ from functools import cache, partial
 from itertools import groupby
 from typing import NamedTuple
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.cascades.cached_answers import AfterExpiry, CachedAnswers
 from archlint.analysis.cascades.cascade import Cascade, Loss, OutageModel, cascade, has_capacities
@@ -28,7 +31,6 @@ from archlint.analysis.requests.covers import cache_missed_before
 from archlint.analysis.requests.graph import reach
 from archlint.analysis.requests.paths import Entry, share_of
 from archlint.analysis.requests.standbys import failover_targets
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Cache, Component, Flow, Outside, stated
 
 type _LossSet = tuple[Element, ...]
@@ -52,8 +54,7 @@ WORK_BESIDE = WORK // 10
 """The same budget if overloads are only a part of the answer."""
 
 
-@dataclass(frozen=True, slots=True)
-class Stops:
+class Stops(Struct, frozen=True):
     """The effect of a loss on an entry: at most `share` of its requests fail.
 
     `by` is the component that fails next, if moved load is the cause. `least` is the share that fails in any case, if
@@ -71,8 +72,7 @@ class Stops:
     reads_replicas: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class FailureSet:
+class FailureSet(Struct, frozen=True):
     """Losses that stop flows together, but not alone. `down` is their share of time, or None if unknown.
 
     It includes the downtime of `domains`, which hold nothing but the lost component.
@@ -84,8 +84,7 @@ class FailureSet:
     domains: tuple[Domain, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class FailureSets:
+class FailureSets(Struct, frozen=True):
     """All failure sets of a run.
 
     `without_pairs` has the entries with too many parts to try all pairs. `followed` says whether all cascades were

@@ -11,6 +11,9 @@ import math
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping
 
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.connections.callers import connections_of_one, pool_of
 from archlint.analysis.load.overload.mitigations import limit_in_flight, limits_calls
@@ -23,15 +26,13 @@ from archlint.analysis.requests.units import are_apart
 from archlint.analysis.timing.retry_policy import request_limit_on
 from archlint.analysis.timing.usual_times import slot_time_field, time_by_operations, usual_time
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, field, replace
 from archlint.system.elements import Call, Component, Service, is_stated, present, stated
 
 type Route = tuple[Call, Component]
 """A call and the component that gets it: a target, a fallback, or the store behind a cache."""
 
 
-@dataclass(frozen=True, slots=True)
-class Demand:
+class Demand(Struct, frozen=True):
     """The work that `count` instances of a service get. Rates are per second, for all instances together.
 
     `rates` has the first attempts of each call. `answered` has the attempts that are answered in the usual time.
@@ -66,8 +67,7 @@ class Demand:
         return replace(self, answered={**self.answered, route: self.answered.get(route, 0.0) + rate})
 
 
-@dataclass(frozen=True, slots=True)
-class FullPool:
+class FullPool(Struct, frozen=True):
     """The exhausted pool of `call`: `rate` calls per second need `demand` connections, and all instances have `size`.
 
     `wait` is the seconds that each call waits for a connection, and infinite if no limit is set. `refused` is the
@@ -90,8 +90,7 @@ class FullPool:
         return self.server is None and stated(self.call.spec, "pool.acquire_timeout") is None
 
 
-@dataclass(frozen=True, slots=True)
-class Occupancy:
+class Occupancy(Struct, frozen=True):
     """The workers of all instances: `held` by calls that take longer than usual, and used by the `other` work.
 
     `slots` is None if the number of workers isn't set.
@@ -169,8 +168,7 @@ def occupancy_if_hanging(healthy: Demand, waits: Mapping[Call, float]) -> Occupa
     return occupancy(replace(healthy, rates=rates, answered=answered, waits=waits, only=calls))
 
 
-@dataclass(frozen=True, slots=True)
-class _Pools:
+class _Pools(Struct, frozen=True):
     """Which calls of a service share a pool with a size. `kept` are those whose pool has `per_thread` connections."""
 
     position: Mapping[Call, int]

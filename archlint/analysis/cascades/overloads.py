@@ -5,18 +5,19 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Mapping
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.cascades.limits import Use
 from archlint.analysis.cascades.loss import Loss, OutageModel, use_after
 from archlint.analysis.cascades.shifted_load import offered, shifted
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.usage.capacities import Amounts
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Cache, Call, Component
 
 
-@dataclass(frozen=True, slots=True)
-class Overloaded:
+class Overloaded(Struct, frozen=True):
     """A component that gets more load than it can serve. `before` is its load in normal operation.
 
     `use` is what overloaded it. `later` is the overload in the last round, if other failures have changed its load.

@@ -10,6 +10,8 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
+from msgspec import Struct
+
 from archlint.analysis.cascades.occupancy import FullPool
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.connections.callers import (
@@ -22,12 +24,10 @@ from archlint.analysis.load.connections.poolers import keeps_sessions, server_po
 from archlint.analysis.technology import served_at
 from archlint.analysis.timing.retry_policy import request_limit_on
 from archlint.analysis.usage.connections import connections_held, connects_on_demand
-from archlint.common.records import dataclass
 from archlint.system.elements import Call, Component, Datastore, present, stated
 
 
-@dataclass(frozen=True, slots=True)
-class ConnectionUse:
+class ConnectionUse(Struct, frozen=True):
     """The `rate` a second of one call, and the connections that its queries hold `now` and as `usual`.
 
     `kept` are the connections that its threads keep while they wait for other calls.
@@ -39,8 +39,7 @@ class ConnectionUse:
     kept: float
 
 
-@dataclass(frozen=True, slots=True)
-class _ConnectionLimit:
+class _ConnectionLimit(Struct, frozen=True):
     """The connections of one node for these calls. A call waits `wait` seconds for one; 0 rejects only new ones.
 
     With `counts_idle`, an open connection counts whether it is busy or not.

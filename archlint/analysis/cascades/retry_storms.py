@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from typing import Literal
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.formulas.utilisation import BUSY
 from archlint.analysis.load.instances import greatest, rate_of_one
@@ -21,7 +23,6 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import with_capacity
 from archlint.analysis.usage.capacities import peak_usages
 from archlint.analysis.values import Derived, Known, Unknown, combine
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Cache, Component, Datastore, Service, stated
 
 MUCH = 4.0
@@ -31,8 +32,7 @@ Verdict = Literal["trapped", "by chance", "many tries"]
 """The component does not recover, it recovers only by chance, or one request becomes very many."""
 
 
-@dataclass(frozen=True, slots=True)
-class Hit:
+class Hit(Struct, frozen=True):
     """A retry storm at one of its targets.
 
     `verdict` is None if it is harmless. `missing` are the fields that could show harm.

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.availability.domains import primary_stands_in
 from archlint.analysis.cascades.cascade import Cascade, cascade, strained, uses_in
 from archlint.analysis.cascades.limits import Use
@@ -15,7 +17,6 @@ from archlint.analysis.timing.proxies import has_standby, standbys
 from archlint.analysis.usage.consumers import consumer_usage, first_in_group
 from archlint.analysis.usage.resources import Shortage, before_and_after, usages
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.system.elements import Caller, Component, Dependency, Service, stated
 lazy from archlint.analysis.timing.latency import Latencies
 

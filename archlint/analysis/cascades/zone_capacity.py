@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.thresholds import fewest
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.survivors import LARGEST_ZONE, survivors
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass
 from archlint.system.elements import Service, stated
 
 
-@dataclass(frozen=True, slots=True)
-class ZoneLoss:
+class ZoneLoss(Struct, frozen=True):
     """The loss of a service's fullest zone: `lost` of the `count` replicas at peak fail. Rates are per second."""
 
     service: Service

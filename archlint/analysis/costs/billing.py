@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 
+from msgspec.structs import replace
+
 from archlint.analysis.costs.charges import Charge, Unpriced, shown_count
 from archlint.analysis.costs.machines import SPOT, Count, with_licence
 from archlint.analysis.costs.tariff import Tariff, source_of
 from archlint.analysis.values import Unknown
-from archlint.common.records import replace
 from archlint.knowledge.planning.price import Price, PriceList, word_of
 from archlint.system.elements import stated
 

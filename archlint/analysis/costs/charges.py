@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from math import fsum
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.system.elements import Component
 
 
-@dataclass(frozen=True, slots=True)
-class Charge:
+class Charge(Struct, frozen=True):
     """A cost in USD a month. It ranges from `least` to `most` if the number of instances varies.
 
     `source` names the price list, or is empty. `assumes` lists the assumptions behind the amount.
@@ -24,8 +24,7 @@ class Charge:
     pays: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class Dependent:
+class Dependent(Struct, frozen=True):
     """A charge for usage that the manifest doesn't set: `usd` for one `unit`, and the `fields` to set."""
 
     what: str
@@ -34,8 +33,7 @@ class Dependent:
     fields: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class Unpriced:
+class Unpriced(Struct, frozen=True):
     """A component, or a part of it, without a price: `field` is what to set.
 
     With `is_part`, `why` names an extra, and the component itself may have a price.
@@ -51,8 +49,7 @@ def shown_count(least: float, most: float) -> str:
     return " to ".join(dict.fromkeys(f"{round(count, 2):,.12g}" for count in (least, most)))
 
 
-@dataclass(frozen=True, slots=True)
-class ComponentCost:
+class ComponentCost(Struct, frozen=True):
     """The monthly cost of one component. `within` is the component whose cost includes the machines."""
 
     component: Component

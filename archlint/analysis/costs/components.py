@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
 
+from msgspec.structs import replace
+
 from archlint.analysis.costs.billing import billed_charges, lists_machines
 from archlint.analysis.costs.charges import Charge, ComponentCost, Dependent, Unpriced
 from archlint.analysis.costs.machines import credit_charges, instance_charges, instances, size_of
@@ -14,7 +16,6 @@ from archlint.analysis.costs.tariff import Tariff, named_machine, tariff_of
 from archlint.analysis.costs.usage import kept_ready, usage_charges, usage_prices
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import server_of, slug_of
-from archlint.common.records import replace
 from archlint.system.elements import NONE, Client, Component, External, Job, System, Topic, stated
 lazy from archlint.knowledge.planning.price import Price, PriceList
 

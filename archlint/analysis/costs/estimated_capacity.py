@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from typing import Protocol
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.limits.measures.topics import Inflow
 from archlint.analysis.load.instances import greatest, replication_factor, states_only_machines
 from archlint.analysis.technology import behaves, logical_stores, running, runs, server_of
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Broker, Component, stated
 lazy from archlint.analysis.costs.machines import size_of
 lazy from archlint.analysis.costs.tariff import named_machine, tariff_of
@@ -27,8 +29,7 @@ class DerivedCapacity(Protocol):
     def knowledge(self) -> Catalogue: ...
 
 
-@dataclass(frozen=True, slots=True)
-class Estimate:
+class Estimate(Struct, frozen=True):
     """The estimated use of a component. `kind` is the kind of load that takes the most capacity.
 
     `load`, and the capacities `usual` and `best`, are for that kind. `busy` and `busy_at_best` add up all kinds; 1 is

@@ -7,6 +7,8 @@ from collections.abc import Iterator, Mapping
 from functools import cached_property
 from math import fsum
 
+from msgspec import Struct
+
 from archlint.analysis.costs.billing import billed_charges
 from archlint.analysis.costs.charges import Charge, ComponentCost, Unpriced
 from archlint.analysis.costs.components import cost_of
@@ -17,7 +19,6 @@ from archlint.analysis.load.rates.known_load import AssumedLoad, with_defaults
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.values import Known
 from archlint.common.phrases import listed_names
-from archlint.common.records import dataclass
 from archlint.common.time_units import MONTH
 from archlint.knowledge.planning.regions import regions
 from archlint.manifest.field_paths import key_route
@@ -26,8 +27,7 @@ lazy from archlint.analysis.costs.flows import FlowShares
 lazy from archlint.knowledge.catalogue import Catalogue
 
 
-@dataclass(frozen=True, slots=True)
-class FlowCost:
+class FlowCost(Struct, frozen=True):
     """The cost of a flow in USD: for a `month`, and for a `million` requests (None without a mean rate).
 
     Both leave out the unknown costs of the components in `without`, and are then lower bounds. Otherwise they are
@@ -41,8 +41,7 @@ class FlowCost:
     least: float = 0.0
 
 
-@dataclass(frozen=True, slots=True)
-class SystemCost:
+class SystemCost(Struct, frozen=True):
     """The monthly cost of a system, with the most expensive component first.
 
     `moved` is the transfer between regions and between zones. `others` and `unpriced` belong to no component. `places`

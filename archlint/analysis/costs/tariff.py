@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache, lru_cache
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.costs.providers import billed_by, region_of
 from archlint.analysis.technology import running
-from archlint.common.records import dataclass, replace
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.planning.price import Price, PriceList, word_of
 from archlint.knowledge.planning.regions import factor_of
@@ -23,8 +25,7 @@ MACHINE_SETTINGS = frozenset(
 """Settings that name a machine, without the marks between their words."""
 
 
-@dataclass(frozen=True, slots=True)
-class Tariff:
+class Tariff(Struct, frozen=True):
     """The prices that apply to one component, and what selects them.
 
     `technology` is the name in the price list, or None for plain machines. `words` are the component's mode and the

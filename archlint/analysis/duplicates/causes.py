@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+from msgspec import Struct
+
 from archlint.analysis.protections.model import Shortfall
-from archlint.common.records import dataclass
 from archlint.system.elements import Call, Caller, Component, Consume, Flow, Publish
 
 
-@dataclass(frozen=True, slots=True)
-class Retry:
+class Retry(Struct, frozen=True):
     """The call is retried after these `failures`, or after any failure if none are listed.
 
     If an SDK does that, `default` names its default, and `off` is the setting that ends it.
@@ -19,13 +19,11 @@ class Retry:
     off: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class Hedge:
+class Hedge(Struct, frozen=True):
     """The call is sent again when the first attempt is slow."""
 
 
-@dataclass(frozen=True, slots=True)
-class Handover:
+class Handover(Struct, frozen=True):
     """A run of a job or timer causes another component's write, by way of the call or publish `send`.
 
     `shortfall` and `publisher` are as for a `ResentRequest`.
@@ -36,8 +34,7 @@ class Handover:
     publisher: Component | Flow | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Restart:
+class Restart(Struct, frozen=True):
     """A failed run of the job starts from the beginning. `default` names the setting, if it isn't set.
 
     If a job library does that, `off` is the setting that ends it.
@@ -49,8 +46,7 @@ class Restart:
     handover: Handover | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Fallback:
+class Fallback(Struct, frozen=True):
     """After a timeout, `provider` gets the write that the first target may have done.
 
     If it is a queue, `resend` is the call by which a consumer then sends the write with another key.
@@ -61,8 +57,7 @@ class Fallback:
     resend: Call | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class RepeatedWork:
+class RepeatedWork(Struct, frozen=True):
     """The caller gets a message of this `consume` again. `default` says why, unless the manifest declares it.
 
     `is_default` is as for a `Redelivery`.
@@ -73,23 +68,20 @@ class RepeatedWork:
     is_default: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class ProviderSwitch:
+class ProviderSwitch(Struct, frozen=True):
     """A repeat goes to another of `any_of` several providers, which has not seen the key."""
 
     repeat: Resend | RepeatedWork
 
 
-@dataclass(frozen=True, slots=True)
-class Conflict:
+class Conflict(Struct, frozen=True):
     """A later call of the request is retried after a conflict, and its transaction runs again."""
 
     retried: Call
     is_one_transaction: bool
 
 
-@dataclass(frozen=True, slots=True)
-class ResentRequest:
+class ResentRequest(Struct, frozen=True):
     """The sender of a flow sends its request again: a user, or a webhook.
 
     `shortfall` is that of a guard which it has passed. `publisher` has sent it as a new message.
@@ -100,8 +92,7 @@ class ResentRequest:
     publisher: Component | Flow | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Timer:
+class Timer(Struct, frozen=True):
     """Each of the `instances` makes the call, once in `period` seconds; None for a schedule that is not understood.
 
     `in_processes` says that they are the processes of one instance. `in_deploys` says that they are the old and the new
@@ -115,15 +106,13 @@ class Timer:
     handover: Handover | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class SecondStart:
+class SecondStart(Struct, frozen=True):
     """The `runner`, a job or a service with a timer, does the work of one run a second time."""
 
     runner: Caller
 
 
-@dataclass(frozen=True, slots=True)
-class Redelivery:
+class Redelivery(Struct, frozen=True):
     """The consumer gets a message again. `default` says why, unless the manifest declares it.
 
     `refuted` says why the declared `delivery` cannot be true. `is_default` is true if the reason is a default that can
@@ -135,8 +124,7 @@ class Redelivery:
     is_default: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class SecondCopy:
+class SecondCopy(Struct, frozen=True):
     """The broker repeats no delivery, and the consumer still gets a message twice, as the `shortfall` says.
 
     `default` says why, unless the manifest declares it.
@@ -146,13 +134,11 @@ class SecondCopy:
     default: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class Crash:
+class Crash(Struct, frozen=True):
     """Delivery is exactly once, but the consumer crashes between a write elsewhere and its acknowledgement."""
 
 
-@dataclass(frozen=True, slots=True)
-class JobRetry:
+class JobRetry(Struct, frozen=True):
     """A background job that was found in the source runs again after an error."""
 
     job: str

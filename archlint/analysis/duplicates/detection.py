@@ -5,6 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from enum import Enum, auto
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.causes import (
     CallCause,
@@ -52,7 +55,6 @@ from archlint.analysis.primitives.unsafe_writes import (
 from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.requests.kinds import consumes_causing, fan_out_of
 from archlint.analysis.values import Unknown
-from archlint.common.records import dataclass, replace
 from archlint.manifest.absent import NotApplicable
 from archlint.system.elements import NONE, Call, Consume, Job, Service, given, stated
 
@@ -72,8 +74,7 @@ class Coverage(Enum):
     """The target is a broker, and all its consumers skip the duplicate."""
 
 
-@dataclass(frozen=True, slots=True)
-class RepeatedCall:
+class RepeatedCall(Struct, frozen=True):
     """A call that can write twice. With `is_question`, nothing declared shows a risk yet.
 
     `shortfall` says why a declared protection does not count.
@@ -87,8 +88,7 @@ class RepeatedCall:
     shortfall: Shortfall | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class RepeatedMessage:
+class RepeatedMessage(Struct, frozen=True):
     """A message that can be handled twice.
 
     `writes` then count twice. Of these, `needs_key` are those that a saved ID cannot protect. `needs_dedupe` says

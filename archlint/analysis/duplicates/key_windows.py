@@ -6,6 +6,9 @@ import math
 from collections.abc import Iterable, Iterator
 from itertools import filterfalse
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.causes import Timer
 from archlint.analysis.duplicates.resending import restart_of
@@ -28,7 +31,6 @@ from archlint.analysis.timing.library_defaults import retry_schedule
 from archlint.analysis.timing.retries import key_of, redelivery
 from archlint.analysis.timing.retry_policy import longest_waits
 from archlint.analysis.values import Unknown
-from archlint.common.records import dataclass, replace
 from archlint.manifest.units import format_duration
 from archlint.system.elements import NONE, Call, Caller, Consume, External, Flow, Publish, given, present, stated
 lazy from archlint.analysis.timing.backoff import RetrySchedule
@@ -42,8 +44,7 @@ _DUPLICATE_WINDOW = "duplicate_window"
 Keyed = Call | Consume | Publish
 
 
-@dataclass(frozen=True, slots=True)
-class KeyWindow:
+class KeyWindow(Struct, frozen=True):
     """A key is kept for so many `seconds`: by the `limit` of a provider, or as the manifest declares.
 
     `default` names the default that the time is, if it is neither.
@@ -54,8 +55,7 @@ class KeyWindow:
     default: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class RepeatWindow:
+class RepeatWindow(Struct, frozen=True):
     """The `seconds` from the first arrival to the last. They are a lower bound where fields are `missing`.
 
     `flow` is the flow whose sender repeats for that long, if nothing repeats for longer.

@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.detection import Duplicate, RepeatedMessage, duplicates_of_consume
 from archlint.analysis.primitives.effects import publishes_of_message
 from archlint.analysis.primitives.repeats import consumes_behind
 from archlint.analysis.primitives.unsafe_writes import exposed_effects_of, has_only_safe_effects
 from archlint.analysis.values import unless_undecided
-from archlint.common.records import dataclass
 from archlint.system.elements import Consume, stated
 
 
-@dataclass(frozen=True, slots=True)
-class WritesBehind:
+class WritesBehind(Struct, frozen=True):
     """The duplicates of the consumers that write what a relay passes on.
 
     `is_complete`: a second message can do no other harm, as each further consumer repeats its work safely.

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from msgspec.structs import replace
+
 from archlint.analysis.duplicates.causes import Handover, ResentRequest, Restart, Timer
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.duplicates.resending import restart_of
@@ -19,7 +21,6 @@ from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.requests.links import Link, link_of, links_from
 from archlint.analysis.requests.units import Step, Unit, may_make, starts_of, units_of
 from archlint.analysis.timing.retry_policy import AMBIGUOUS
-from archlint.common.records import replace
 from archlint.system.elements import (
     NONE,
     Call,

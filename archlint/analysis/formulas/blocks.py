@@ -10,12 +10,12 @@ from collections.abc import Iterator, Sequence
 from itertools import accumulate
 from operator import mul
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 lazy from archlint.analysis.formulas.diagram import Compiled
 
 
-@dataclass(frozen=True, slots=True)
-class Interval:
+class Interval(Struct, frozen=True):
     """The lower and upper bound of a probability. It is exact if both are equal."""
 
     low: float

@@ -16,7 +16,7 @@ from __future__ import annotations
 import math
 from functools import lru_cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 MOST_SERVERS = 10**15
 """Above this number, a float cannot tell n servers from n + 1."""
@@ -68,8 +68,7 @@ def erlang_c(servers: int, offered_load: float) -> float:
     return blocking / (1 - offered_load / servers * (1 - blocking))
 
 
-@dataclass(frozen=True, slots=True)
-class MMc:
+class MMc(Struct, frozen=True):
     """The M/M/c queue: Poisson arrivals, exponential service, c equal servers, and one unbounded FIFO queue.
 
     One server makes it M/M/1. `arrival_rate` is per second, and `service_time` is the mean in seconds.

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterator, Sequence
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.requirements import Group, Requirements
-from archlint.common.records import dataclass
 
 
-@dataclass(frozen=True, slots=True)
-class Reduced[N: Hashable]:
+class Reduced[N: Hashable](Struct, frozen=True):
     """A requirement structure, split into required nodes and blocks of choices.
 
     `nodes` are all nodes below the entry, depth first. `required` are those without which the entry cannot work.

@@ -11,15 +11,15 @@ from collections.abc import Hashable, Iterable, Mapping, Sequence
 from functools import cached_property, reduce
 from operator import and_
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
-from archlint.common.records import dataclass
 
 CHUNK = 4096
 """How many losses are followed at once, with one bit each. This limits memory to half a kilobyte a node."""
 
 
-@dataclass(frozen=True, slots=True)
-class Group[N: Hashable]:
+class Group[N: Hashable](Struct, frozen=True):
     """Alternatives of which at least `needed` must work. Raises ValueError if that is impossible."""
 
     alternatives: tuple[N, ...]

@@ -13,7 +13,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 MOST = 10**15
 """The most instances. Above it, a float cannot tell n from n + 1, and a peak counts as no peak."""
@@ -52,8 +52,7 @@ def instances_for_speedup(serial_fraction: float, wanted: float) -> int | None:
     return math.ceil(needed * (1 - 1e-12)) if needed <= MOST else None
 
 
-@dataclass(frozen=True, slots=True)
-class Usl:
+class Usl(Struct, frozen=True):
     """The universal scalability law: C(N) = N / (1 + alpha (N - 1) + beta N (N - 1)).
 
     `alpha` is contention (from 1 on a second instance is no help), `beta` coherence: what each pair of instances
@@ -128,8 +127,7 @@ class Usl:
         return next((count for count in nearest if self.capacity(count) >= enough), None)
 
 
-@dataclass(frozen=True, slots=True)
-class Fit:
+class Fit(Struct, frozen=True):
     """A fitted law, with the rate of one instance and the `largest` number of instances that was measured.
 
     `error` is the root mean square of the residuals, relative to the mean rate.

@@ -12,9 +12,10 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.reliability import at_least_of
 from archlint.analysis.memo import once
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Element, stated
 
 NAMES = {"p50": 0.5, "p90": 0.9, "p95": 0.95, "p99": 0.99, "p999": 0.999}
@@ -55,8 +56,7 @@ def quantile_from_mean(mean: float, longest: float, q: float) -> float:
     return max(0.0, (mean - (1 - q) * longest) / q)
 
 
-@dataclass(frozen=True, slots=True)
-class Quantiles:
+class Quantiles(Struct, frozen=True):
     """What is known of a latency: `points` as pairs of q and seconds, its `mean`, and the `longest` time.
 
     If any one of several targets answers, `points` are those of the fastest, and `slowest` those of the slowest.
@@ -129,8 +129,7 @@ def one_of(latencies: Sequence[Quantiles]) -> Quantiles:
     )
 
 
-@dataclass(frozen=True, slots=True)
-class LatencyTerm:
+class LatencyTerm(Struct, frozen=True):
     """A latency that a `share` of requests waits for `count` times, `parallel` at a time."""
 
     latency: Quantiles

@@ -6,7 +6,7 @@ import math
 from collections.abc import Callable, Iterator, Sequence
 from functools import lru_cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 TOLERANCE = 1e-9
 """A value that is over a limit by less than this share is at the limit: the excess is rounding error."""
@@ -42,8 +42,7 @@ _ROUND_STEPS = (1, 1.2, 1.5, 2, 2.5, 3, 4, 5, 6, 7, 8, 9, 10)
 """The leading digits that people write for a size, a rate or a count."""
 
 
-@dataclass(frozen=True, slots=True)
-class Threshold:
+class Threshold(Struct, frozen=True):
     """A value in its canonical unit, and the text that means exactly this value."""
 
     value: float

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import math
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.queueing import MOST_SERVERS, MMc
 from archlint.analysis.formulas.thresholds import exceeds, fewest
-from archlint.common.records import dataclass
 
 BUSY = 0.7
 """Above this utilisation waits grow fast: M/M/1 waits 2.3 service times. Used if no SLO limits waits."""
@@ -29,8 +30,7 @@ def spread_wait(queue: MMc, instances: int, method: str | None, q: float) -> flo
     return queue.wait_quantile(q) * ((1 + 1 / instances) / 2 if method == "round-robin" else 1)
 
 
-@dataclass(frozen=True, slots=True)
-class Station:
+class Station(Struct, frozen=True):
     """Instances that share a load evenly, each with a queue of its own.
 
     `rate_of_one` is the highest rate of an instance. `servers` and `service_time` (seconds) describe the queue of one

@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from functools import lru_cache
 from operator import mul
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 STEPS = 300
 """The most terms of the series. It then resolves times that differ by about 1/STEPS of the budget."""
@@ -34,8 +34,7 @@ MANY = 500.0
 """From this many failures in a window, their total time is normally distributed. e^-746 is 0 in a float."""
 
 
-@dataclass(frozen=True, slots=True)
-class Failing:
+class Failing(Struct, frozen=True):
     """One kind of failure: how often it comes in a second, and the mean seconds of budget that each uses."""
 
     rate: float

@@ -12,6 +12,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.formulas.closures.widest import Closures
 from archlint.analysis.load.connections.callers import reads_from
@@ -22,7 +24,6 @@ from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import served_at
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass
 from archlint.common.time_units import MONTH
 from archlint.system.elements import (
     NONE,
@@ -57,8 +58,7 @@ def sequential_time(calls: float, parallel: int, rtt: float) -> float:
     return math.ceil(calls / max(1, parallel) - 1e-9) * rtt
 
 
-@dataclass(frozen=True, slots=True)
-class Objective:
+class Objective(Struct, frozen=True):
     """A p99 latency target in seconds, and the flow or component that declares it."""
 
     seconds: float

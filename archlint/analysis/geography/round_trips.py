@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.geography.gravity import RARE, Geography, sequential_time
 from archlint.analysis.requests import kinds
 from archlint.analysis.requests.graph import RequestGraph
@@ -12,14 +14,12 @@ from archlint.analysis.requests.objectives import LatencyLimit, limits_of
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.values import Unknown
-from archlint.common.records import dataclass
 from archlint.system.elements import Call, Element, External, Service, stated
 
 _NO_LINK = Unknown("topology.links")
 
 
-@dataclass(frozen=True, slots=True)
-class Trip:
+class Trip(Struct, frozen=True):
     """The time that one call of a request spends between regions, from the `origin` that waits longest.
 
     `rtt` is one round trip, and `time` all repeats of the call, both in seconds.
@@ -31,8 +31,7 @@ class Trip:
     time: float
 
 
-@dataclass(frozen=True, slots=True)
-class Request:
+class Request(Struct, frozen=True):
     """The trips of one kind of request, their total `seconds`, and the latency `limit` in the SLO of `by`."""
 
     trips: tuple[Trip, ...]

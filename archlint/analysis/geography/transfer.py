@@ -10,6 +10,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import Literal
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.geography.gravity import Geography, Shares, transfer_cost
 from archlint.analysis.geography.list_prices import ListPrice, between_zones, of_provider
 from archlint.analysis.load.instances import copies_read, replication_factor
@@ -19,7 +22,6 @@ from archlint.analysis.load.rates.traffic import TrafficMap
 from archlint.analysis.machines import is_managed
 from archlint.analysis.technology import does, known_technology, served_at
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import (
     Cache,
     Call,
@@ -46,8 +48,7 @@ BY_ZONE = frozenset({"fetch-from-follower", "topology-aware-routing", "zone-awar
 """Patterns that keep a request in the zone of its caller."""
 
 
-@dataclass(frozen=True, slots=True)
-class Transfer:
+class Transfer(Struct, frozen=True):
     """The data that one call or message moves: `rate` transfers per second of `size` bytes each.
 
     `price` is the average in USD per GB. `field` of the element `at` decides whether the data crosses at all. `source`
@@ -69,8 +70,7 @@ class Transfer:
         return transfer_cost(self.rate, self.size, self.price)
 
 
-@dataclass(frozen=True, slots=True)
-class Moved:
+class Moved(Struct, frozen=True):
     """A system's transfers with a known cost, the most expensive first, and the fields missing for the others."""
 
     transfers: tuple[Transfer, ...]

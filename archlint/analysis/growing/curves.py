@@ -8,15 +8,15 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Sequence
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.polyline import Polyline
 from archlint.analysis.load.rates.propagation import READ, WRITE, Amount, RunningSum
-from archlint.common.records import dataclass
 
 PARTS = ("total", "reads", "writes")
 
 
-@dataclass(frozen=True, slots=True)
-class Curve:
+class Curve(Struct, frozen=True):
     """A load at every multiple. Up to the multiple `known_above`, a term is missing and `line` is a lower bound."""
 
     line: Polyline
@@ -60,8 +60,7 @@ class Curve:
 UNKNOWN = Curve(Polyline(), math.inf)
 
 
-@dataclass(frozen=True, slots=True)
-class Term:
+class Term(Struct, frozen=True):
     """A curve times a `factor`. All of the load has one `access`, which is None if unknown."""
 
     curve: Curve
@@ -69,8 +68,7 @@ class Term:
     factor: float = 1.0
 
 
-@dataclass(frozen=True, slots=True)
-class Curves:
+class Curves(Struct, frozen=True):
     """The curves of a load: its total, and its known reads and writes. `sources` counts the terms."""
 
     total: Curve

@@ -5,8 +5,9 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterable, Mapping
 
+from msgspec import Struct
+
 from archlint.analysis.load.rates.propagation import Amount
-from archlint.common.records import dataclass
 from archlint.system.elements import Component
 
 FIRST = 1e-6
@@ -16,8 +17,7 @@ WIDTH = 1e-6
 """Relative distance of the two samples around a bend."""
 
 
-@dataclass(frozen=True, slots=True)
-class Sample:
+class Sample(Struct, frozen=True):
     """The load `arriving` at a cycle's members at one multiple. `excess` is load minus limit, for each limit."""
 
     multiple: float

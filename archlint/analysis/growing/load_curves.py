@@ -6,6 +6,8 @@ import math
 from collections.abc import Iterator, Sequence
 from functools import partial
 
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.polyline import Polyline
 from archlint.analysis.growing.curves import NO_LOAD, UNKNOWN, Curve, Curves, Term
 from archlint.analysis.growing.cycles import Sample, sampled
@@ -21,7 +23,6 @@ from archlint.analysis.load.rates.propagation import (
     sources_first,
 )
 from archlint.analysis.load.rates.traffic import TrafficMap
-from archlint.common.records import replace
 from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.system.elements import Component
 

@@ -9,6 +9,8 @@ import math
 from collections.abc import Iterator
 from typing import Literal
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.growing.open_writes import open_writes
 from archlint.analysis.limits.figures import Figure
@@ -40,7 +42,6 @@ from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.usage.consumers import busiest_share, usage_while_up
 from archlint.analysis.usage.survivors import LARGEST_ZONE
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass
 from archlint.system.elements import Cache, Component, Consume, Datastore, Element, Service, Topic, stated
 
 Missing = Literal["key", "key alone", "largest", "share", "time", "rate", "size", "writes"]
@@ -56,8 +57,7 @@ _UNIT_MEASURES = {
 """For each measure in capacity units: its access, the call's field for the size, and the bytes of a unit."""
 
 
-@dataclass(frozen=True, slots=True)
-class OpenCeiling:
+class OpenCeiling(Struct, frozen=True):
     """A limit that `component` reaches if the unset `field` of the element `at` is beyond `threshold`.
 
     `load` is the component's load in `unit`, and `what` names that load. `limit` is what the component can take: in

@@ -6,6 +6,9 @@ import math
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.onset import Use
 from archlint.analysis.formulas.thresholds import exceeds, quotient
 from archlint.analysis.growing.drivers import replica_steps
@@ -13,15 +16,13 @@ from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.analysis.usage.model import Growth, Usage
 from archlint.analysis.usage.resources import after_loss, at_multiple, usages
 from archlint.analysis.usage.survivors import LARGEST_ZONE, Scenario, survivors
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component
 
 LEAST = 0.001
 """The least multiple at which demand is compared with the requests."""
 
 
-@dataclass(frozen=True, slots=True)
-class UsageCurve:
+class UsageCurve(Struct, frozen=True):
     """A resource after `loss`. `at` gives its usage at any load multiple, after any loss.
 
     Its `use` falls at the multiples in `steps`. The use is 0 if the loss leaves no instance.

@@ -8,6 +8,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Sequence
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.thresholds import nearest_start
 from archlint.analysis.limits.connections import ConnectionLimit, connection_limit, pools_at
 from archlint.analysis.load.connections.callers import of_processes
@@ -15,13 +17,11 @@ from archlint.analysis.load.instances import rate_of_one, scale
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import server_of
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass
 from archlint.system.elements import Call, Component, Service
 lazy from archlint.analysis.limits.comparison import Measures
 
 
-@dataclass(frozen=True, slots=True)
-class Caller:
+class Caller(Struct, frozen=True):
     """A caller's pool of `size` connections in each of `least` to `most` replicas.
 
     Autoscaling adds a replica when each gets `each` requests a second. Beyond `most`, people must add one when each
@@ -53,8 +53,7 @@ class Caller:
         return max(self.least, min(autoscaled, self.most), needed)
 
 
-@dataclass(frozen=True, slots=True)
-class Crowded:
+class Crowded(Struct, frozen=True):
     """The point at which a store's connections are all open: at `at` times today's load.
 
     `caller` has `replicas` then, and needs more. `others` are the connections of the other callers then, and `opened`

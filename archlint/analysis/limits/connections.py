@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.load.connections.callers import (
     calls_at,
     calls_to,
@@ -23,7 +25,6 @@ from archlint.analysis.requests.kinds import stages
 from archlint.analysis.technology import behaves, known_technology, logical_stores, server_of
 from archlint.analysis.timing.proxies import standbys
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass
 from archlint.system.elements import (
     NONE,
     Cache,
@@ -44,8 +45,7 @@ _OTHER_CLIENTS_FACTOR = 1.1
 """Monitoring and people add a few connections to those of the pools."""
 
 
-@dataclass(frozen=True, slots=True)
-class Pool:
+class Pool(Struct, frozen=True):
     """A pool of `size` connections in each of `processes`, and in `surge` more processes during a deploy.
 
     `missing` names the fields without which it cannot be counted.
@@ -74,8 +74,7 @@ class Pool:
         return self.holder is self.call.caller and self.call.spec.pool == NONE
 
 
-@dataclass(frozen=True, slots=True)
-class Nodes:
+class Nodes(Struct, frozen=True):
     """The `calls` whose connections spread over `count` nodes of a store: its primaries, or its replicas."""
 
     calls: list[Call]
@@ -83,8 +82,7 @@ class Nodes:
     are_replicas: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class ConnectionLimit:
+class ConnectionLimit(Struct, frozen=True):
     """A limit of `most` connections less `reserve`, in each of `parts`: the shards of a store or nodes of a network.
 
     `is_default_reserve` means that the reserve is the technology's default.
@@ -107,8 +105,7 @@ class ConnectionLimit:
         return self.usable_in_part * self.parts
 
 
-@dataclass(frozen=True, slots=True)
-class ConnectionRoom:
+class ConnectionRoom(Struct, frozen=True):
     """How many `instances` of a caller fit in a datastore's `accepted` connections, if each opens `size`."""
 
     store: Component

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 import math
 
+from msgspec import Struct
+
 from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.settings.meanings import bytes_in, seconds_in, setting_for, switch_for
 from archlint.analysis.technology import does
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass
 from archlint.common.time_units import MONTH
 from archlint.system.elements import Component, Datastore, stated
 
 
-@dataclass(frozen=True, slots=True)
-class DiskUse:
+class DiskUse(Struct, frozen=True):
     """One node's disk size, its data on the `as_of` date, and its monthly growth, all in bytes."""
 
     disk: float

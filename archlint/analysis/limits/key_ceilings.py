@@ -6,6 +6,9 @@ from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from typing import Literal
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.limits.comparison import Measures, is_measured
 from archlint.analysis.limits.figures import Figure, Subject
 from archlint.analysis.limits.measures.stores import at_peak
@@ -23,7 +26,6 @@ from archlint.analysis.load.partitions.lanes import Lane, LaneAccess, lanes_of
 from archlint.analysis.load.partitions.row_locks import may_have_many_rows, row_lane
 from archlint.analysis.technology import keeps_objects, mode_of
 from archlint.analysis.usage.consumers import share_of_other_keys
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Datastore, Topic, stated
 
 OF_A_NODE = ("read_rate_per_node", "write_rate_per_node")
@@ -32,8 +34,7 @@ _PER_SHARD_MEASURES = ("write_rate_per_shard", "read_rate_per_shard")
 _PER_ROW_MEASURES = ("hottest_key_rate", "hottest_key_read_rate", "hottest_key_write_rate")
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class DocumentedLane(Lane):
+class DocumentedLane(Lane, frozen=True, kw_only=True):
     """A lane whose limit is from the catalogue."""
 
     measure: str
@@ -45,8 +46,7 @@ class DocumentedLane(Lane):
         return self.measure in OF_A_NODE
 
 
-@dataclass(frozen=True, slots=True)
-class KeyCeiling:
+class KeyCeiling(Struct, frozen=True):
     """The `load` of all keys and the `limit` of one partition. Both count `what`, in `unit`.
 
     `partitions` is None if a hot key gets a partition of its own. With `of_indexes`, it limits their keys too.

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.limits.comparison import Breach, Measures
 from archlint.analysis.limits.measures.topics import polling_consumes
@@ -22,7 +24,6 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.technology import receivers
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.knowledge.measures import MEASURES
 from archlint.system.elements import Broker, Component, Consume, Topic, stated
 lazy from archlint.analysis.limits.ceilings import LOAD

@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
 
+from msgspec import Struct, field
+
 from archlint.analysis.load.instances import greatest, rate_of_one, scale
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.technology import behaves, platforms_of, running
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass, field
 from archlint.system.elements import Call, Component, Consume, Topic, stated
 lazy from archlint.knowledge.catalogue import Catalogue
 
 
-@dataclass(frozen=True, slots=True)
-class ThroughputLimit:
+class ThroughputLimit(Struct, frozen=True):
     """A limit besides a component's `capacity`, such as provisioned read units or a lock. `setting` raises it.
 
     `costs` has the share of the limit that one request per second uses, by component and access: "reads", "writes",

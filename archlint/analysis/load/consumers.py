@@ -5,6 +5,9 @@ from __future__ import annotations
 import math
 from typing import NamedTuple
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.load.instances import (
     copies_read,
     greatest,
@@ -30,7 +33,6 @@ from archlint.analysis.technology import behaves, is_home_made, is_log, mode_of
 from archlint.analysis.timing.usual_times import Batch, time_in_calls, usual_time
 from archlint.analysis.values import Derived, Known, Unknown, combine
 from archlint.common.phrases import counted
-from archlint.common.records import dataclass, replace
 from archlint.manifest.units import format_quantity
 from archlint.system.elements import Component, Consume, Topic, stated
 
@@ -38,8 +40,7 @@ MOST_RUNS_PER_SHARD = 10
 """The highest `ParallelizationFactor` of AWS Lambda."""
 
 
-@dataclass(frozen=True, slots=True)
-class Group:
+class Group(Struct, frozen=True):
     """The consumers of one group that have a partition, and the messages per second that each of them handles."""
 
     active: int
@@ -186,8 +187,7 @@ def active_consumers(consume: Consume) -> Derived[int]:
     return Known(min(count.value, limit.consumers), count.basis)
 
 
-@dataclass(frozen=True, slots=True)
-class Pace:
+class Pace(Struct, frozen=True):
     """One consumer's throughput, in messages per second.
 
     Unless `is_exact` is set, the rate is a bound or depends on the assumption in `assumes`. Such a rate can show that
@@ -582,8 +582,7 @@ def most_handled(consume: Consume) -> float:
     return pace.fastest.rate * active if active else 0.0
 
 
-@dataclass(frozen=True, slots=True)
-class CatchUp:
+class CatchUp(Struct, frozen=True):
     """The backlog after an outage of the consumers: messages per second in and out, and the outage in seconds.
 
     Messages are handled in their order. One that arrives s seconds after the start of the outage then waits

@@ -7,12 +7,13 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.analysis.memo import once
 from archlint.analysis.settings.meanings import counts_for
 from archlint.analysis.technology import behaves
 from archlint.analysis.timing.proxies import has_standby
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass
 from archlint.system.elements import (
     NONE,
     Broker,
@@ -30,8 +31,7 @@ from archlint.system.elements import (
 _KINDS_WITH_NODES = (Datastore, Cache, Broker, Network)
 
 
-@dataclass(frozen=True, slots=True)
-class Scale:
+class Scale(Struct, frozen=True):
     """How many instances a component has, at least and at most.
 
     `target` is the share of an instance's rate at which autoscaling holds it; None where it isn't set.

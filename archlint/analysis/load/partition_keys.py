@@ -7,13 +7,14 @@ from __future__ import annotations
 
 from typing import Literal, NamedTuple
 
+from msgspec import Struct
+
 from archlint.analysis.load.key_names import KeyPart, name_of_key, parts_of
 from archlint.analysis.load.plausibility import EffectiveValue, HottestShare, Split, believe, states_order
 from archlint.analysis.memo import once
 from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.settings.meanings import counts_for
 from archlint.analysis.technology import behaves, keeps_objects, known_technology, served_at
-from archlint.common.records import dataclass
 from archlint.system.elements import Component, Datastore, present, stated
 lazy from archlint.analysis.formulas.skew import hottest_share
 lazy from archlint.manifest.models.common import PartitionKeySpec
@@ -56,8 +57,7 @@ class HotKey(NamedTuple):
         return self._replace(assumes=assumes, stated_share=stated_share / self.parts)
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Key:
+class Key(Struct, frozen=True, kw_only=True):
     """The key in `field` of a datastore, cache, topic or index. An undeclared key has no name or distribution.
 
     With `is_in_order`, neighbouring values are stored together; else they are hashed. `hottest` is the share of

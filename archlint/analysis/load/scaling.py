@@ -4,20 +4,20 @@ from __future__ import annotations
 
 import math
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.mesh import in_largest_cell
 from archlint.analysis.formulas.scalability import Fit, Usl, fit
 from archlint.analysis.formulas.thresholds import fewest
 from archlint.analysis.load.instances import placement, rate_of_one, zones
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, Service, given, stated
 
 NOISE = 0.05
 """The share by which two load tests may differ without a cause."""
 
 
-@dataclass(frozen=True, slots=True)
-class Model:
+class Model(Struct, frozen=True):
     """The scalability law of a service. `fitted` is set if its coefficients come from load tests."""
 
     law: Usl

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import cache
 
+from msgspec import Struct
+
 from archlint.analysis.memo import once
-from archlint.common.records import dataclass
 from archlint.fix import Remedy, manual_step
 from archlint.knowledge.parsing import rows_of
 from archlint.manifest.field_paths import key_route
@@ -24,8 +25,7 @@ _ARN_SUFFIX_DIMENSIONS = ("LoadBalancer", "TargetGroup")
 _FORMS = {"name": "a name", "arn": "an ARN", "url": "a URL", "id": "the resource ID"}
 
 
-@dataclass(frozen=True, slots=True)
-class Flaw:
+class Flaw(Struct, frozen=True):
     """Why an alarm does not work. `field` is the field to change, and `reason` is a clause about the alarm."""
 
     field: str
@@ -36,8 +36,7 @@ class Flaw:
     fires_late: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class _Metric:
+class _Metric(Struct, frozen=True):
     name: str
     dimensions: tuple[str, ...] = ("*",)
     unit: str = ""

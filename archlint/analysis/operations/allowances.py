@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
+from msgspec import Struct
+
 from archlint.analysis.availability.downtime import Budget
-from archlint.common.records import dataclass
 from archlint.common.time_units import THIRTY_DAYS
 from archlint.system.elements import Flow
 
 
-@dataclass(frozen=True, slots=True)
-class Allowance:
+class Allowance(Struct, frozen=True):
     """The `allowed` seconds of downtime of a flow. `period` says in words over which time they count."""
 
     flow: Flow

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.limits.disks import disk_of, is_enlarged
 from archlint.analysis.limits.partitioned_logs import setting
 from archlint.analysis.load.instances import greatest
@@ -13,14 +15,12 @@ from archlint.analysis.settings import configuration
 from archlint.analysis.settings.meanings import bytes_in, seconds_in, setting_for
 from archlint.analysis.technology import behaves, does, runs
 from archlint.analysis.values import Derived, Known, Unknown
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Datastore, Publish, Send, System, Topic, stated
 lazy from archlint.analysis.load.rates.offered_load import Load
 lazy from archlint.analysis.settings.protocols import HasSettings
 
 
-@dataclass(frozen=True, slots=True)
-class Lasting:
+class Lasting(Struct, frozen=True):
     """The seconds until a buffer is full. `size` and `rate` are per instance, and None if the time is set."""
 
     seconds: float
@@ -28,8 +28,7 @@ class Lasting:
     rate: float | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Outage:
+class Outage(Struct, frozen=True):
     """An expected outage in `seconds`, and the `words` for it. `usual` means that each lost node causes one."""
 
     seconds: float
@@ -38,8 +37,7 @@ class Outage:
     is_assumed: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Backlog:
+class Backlog(Struct, frozen=True):
     """Messages that wait in a store, and the field of the store that limits them."""
 
     store: Datastore

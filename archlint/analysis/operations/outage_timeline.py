@@ -6,6 +6,9 @@ import math
 from collections.abc import Iterator
 from typing import Literal
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.cascades.cascade import Cascade, Loss, OutageModel, answers_after, cascade
 from archlint.analysis.cascades.loss import count_before_loss, partly_lost, with_guests
@@ -15,12 +18,10 @@ from archlint.analysis.replication.failover import fails_over_within_region, has
 from archlint.analysis.replication.recovery import failover_time, node_failover_time, response_time
 from archlint.analysis.replication.rotation import dead_share, is_unprobed, removal_of
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Flow, stated
 
 
-@dataclass(frozen=True, slots=True)
-class Event:
+class Event(Struct, frozen=True):
     """What happens to a component `seconds` after the loss. `seconds` and `automatic` are None if unset."""
 
     kind: Literal["failover", "autoscaling", "removal", "expiry"]
@@ -29,8 +30,7 @@ class Event:
     automatic: bool | None = True
 
 
-@dataclass(frozen=True, slots=True)
-class Moment:
+class Moment(Struct, frozen=True):
     """The state of the system after some events."""
 
     by: Literal["now", "automatic", "expiry", "person"]
@@ -44,8 +44,7 @@ class Moment:
         return None if None in times else max(filter(None, times), default=0.0)
 
 
-@dataclass(frozen=True, slots=True)
-class Timeline:
+class Timeline(Struct, frozen=True):
     """The moments of an outage. `lasting` is the state of the moment at which all automatic recovery is done."""
 
     moments: tuple[Moment, ...]

@@ -5,13 +5,14 @@ from __future__ import annotations
 import math
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.analysis.orchestration import named_platform
 from archlint.analysis.replication.rotation import balancers_of as balancers_of
 from archlint.analysis.replication.rotation import probes_of as probes_of
 from archlint.analysis.replication.rotation import removing_probes as removing_probes
 from archlint.analysis.settings.meanings import seconds_in, settings_for
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass
 from archlint.common.time_units import MONTH
 from archlint.system.elements import Component, stated
 
@@ -21,8 +22,7 @@ INTERVAL, FAILURES, TIMEOUT = 10.0, 3, 1.0
 QUANTILES = {"p50": 0.5, "p90": 0.9, "p95": 0.95, "p99": 0.99, "p999": 0.999}
 
 
-@dataclass(frozen=True, slots=True)
-class Start:
+class Start(Struct, frozen=True):
     """The seconds that an instance gets to start before `probe` restarts it: grace + interval x failures.
 
     `assumed` means that no grace is set, so it is 0, as on the common platforms.
@@ -45,8 +45,7 @@ class Start:
         return self.allowed - self.interval
 
 
-@dataclass(frozen=True, slots=True)
-class Slow:
+class Slow(Struct, frozen=True):
     """A probe that takes as long as a request, and whose `timeout` is below the `latency` at a declared `quantile`.
 
     It acts after `failures` timeouts in a row. Attempts are treated as independent.
@@ -68,8 +67,7 @@ class Slow:
         return float(instances * MONTH / self.interval * self.share**self.failures)
 
 
-@dataclass(frozen=True, slots=True)
-class StarvedProbe:
+class StarvedProbe(Struct, frozen=True):
     """A probe that restarts an instance if all `workers` stay busy for longer than `timeout`, `failures` times."""
 
     workers: float

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.analysis.availability.survival import REACH
 from archlint.analysis.load.instances import zones
 from archlint.analysis.name_servers import resolves_names
@@ -12,7 +14,6 @@ from archlint.analysis.operations.backups import returns_without_restore
 from archlint.analysis.replication.failover import fails_over_within_region
 from archlint.analysis.replication.recovery import WITHIN_REGION, restore_time
 from archlint.analysis.technology import behaves, does
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, Datastore, External, Network, System, stated
 lazy from archlint.analysis.geography.gravity import Geography
 
@@ -24,8 +25,7 @@ KINDS = ("instance", "host", "rack", "zone", *FAR, "corruption")
 _FAILURE_SIZES = {**REACH, "rack": REACH["host"], "account": REACH["provider"]}
 
 
-@dataclass(frozen=True, slots=True)
-class Step:
+class Step(Struct, frozen=True):
     """A part of a recovery, in seconds; None where the manifest does not state it."""
 
     name: str
@@ -33,8 +33,7 @@ class Step:
     seconds: float | None
 
 
-@dataclass(frozen=True, slots=True)
-class Recovery:
+class Recovery(Struct, frozen=True):
     """The recovery time that is `promised` for a class of failure, and the steps until the store serves again.
 
     `by` is "failover" or "restore", and `route` is the field that sets the RTO.

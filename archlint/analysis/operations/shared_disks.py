@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from msgspec import Struct
+
 from archlint.analysis.limits.partitioned_logs import is_compacted
 from archlint.analysis.limits.retention import retention_of
 from archlint.analysis.operations.buffers import length_of
 from archlint.analysis.operations.derived_data import fills_again
 from archlint.analysis.settings.meanings import bytes_in, setting_for
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, Topic, stated
 lazy from archlint.analysis.settings.protocols import HasSettings
 
@@ -16,8 +17,7 @@ UNLIMITED = "unlimited"
 _WORDS_FOR_SPACE = ("disk", "space", "storage", "volume", "quota", "bytes")
 
 
-@dataclass(frozen=True, slots=True)
-class Neighbour:
+class Neighbour(Struct, frozen=True):
     """A component on the disk of another. `forever` has its topics that are declared to keep everything."""
 
     component: Component

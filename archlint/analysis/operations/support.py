@@ -6,7 +6,8 @@ import datetime
 import re
 from functools import cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.dates import date_of
 from archlint.knowledge.generated.known_names import NAMES
 from archlint.knowledge.parsing import rows_of
@@ -18,8 +19,7 @@ _OFFICIAL = re.compile(r"^(?:.{0,200}/)?(?:library|bitnami|bitnamilegacy)/")
 _DOCKER_HUB = re.compile(r"^(?:registry-1\.|index\.)?docker\.io/")
 
 
-@dataclass(frozen=True, slots=True)
-class Withdrawal:
+class Withdrawal(Struct, frozen=True):
     """Images under `prefix` were gone by `date`. Copies are under `successor`."""
 
     prefix: str
@@ -35,8 +35,7 @@ def withdrawal_of(image: str) -> Withdrawal | None:
     return None
 
 
-@dataclass(frozen=True, slots=True)
-class Support:
+class Support(Struct, frozen=True):
     """The end of support of a version. Standard support had ended by `end`.
 
     After `last`, `provider` no longer runs the version or rejects updates. `follows` is a word of `support_terms.tsv`;

@@ -5,6 +5,9 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.cascades.occupancy import Demand, FullPool, occupancy
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.capacity import Capacity, ThroughputLimit
@@ -22,7 +25,6 @@ from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.technology import does, mode_of, runs, with_capacity
 from archlint.analysis.usage.capacities import limit_shares, rate_of
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Cache, Component, Datastore, External, Service, stated
 lazy from archlint.analysis.primitives.forwarding import only_call
 
@@ -35,8 +37,7 @@ _FAILOVER_KEYS = ("AutomaticFailoverEnabled", "AutomaticFailover")
 _MULTI_AZ_KEYS = ("MultiAZEnabled", "MultiAZ")
 
 
-@dataclass(frozen=True, slots=True)
-class EntryLoss:
+class EntryLoss(Struct, frozen=True):
     """An event, the share of the entries that it removes, and whether it certainly does."""
 
     event: str
@@ -211,8 +212,7 @@ def reads_before(store: Component, misses: float, load: Load) -> tuple[float, tu
     return (reads.value, ()) if isinstance(reads, Known) else (misses, ("datastores.*.load.reads",))
 
 
-@dataclass(frozen=True, slots=True)
-class ColdReads:
+class ColdReads(Struct, frozen=True):
     """The reads a second of a `store` while its cache is warm and while it is empty, and the most that it serves."""
 
     store: Component

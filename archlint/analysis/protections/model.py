@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from enum import Enum
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 
 class Condition(Enum):
@@ -19,8 +19,7 @@ class Condition(Enum):
     TRUTH = "can be true"
 
 
-@dataclass(frozen=True, slots=True)
-class Shortfall:
+class Shortfall(Struct, frozen=True):
     """A declared protection that does not suffice. `reason` is a whole clause for the message of the finding.
 
     `assumes` is what the verdict reads into a name, for the line "Assumes".
@@ -35,8 +34,7 @@ class Shortfall:
         return self if other is None else Shortfall(self.gap, f"{self.reason}, and {other.reason}", self.assumes)
 
 
-@dataclass(frozen=True, slots=True)
-class Gap:
+class Gap(Struct, frozen=True):
     """One way in which a protection can break a condition.
 
     `when` is for the page of the check. `reason` is for the finding, with the names and values in braces. So is
@@ -60,8 +58,7 @@ def assumed_by(*shortfalls: Shortfall | None) -> tuple[str, ...]:
     return tuple(dict.fromkeys(text for shortfall in shortfalls if shortfall for text in shortfall.assumes))
 
 
-@dataclass(frozen=True, slots=True)
-class Protection:
+class Protection(Struct, frozen=True):
     """A kind of declared fact that removes or lowers a finding of the `checks`.
 
     `stated` says how a manifest declares it, and `covers` what it does then. `facts` are single fields that can take a

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.quorums import majority
 from archlint.analysis.machines import is_managed
 from archlint.analysis.modes import word_in
@@ -11,7 +13,6 @@ from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.replication.failover import has_two_failovers, is_automatic
 from archlint.analysis.replication.members import replication_mode
 from archlint.analysis.technology import behaves, known_technology, mode_of, runs
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Component, stated
 
 STRICT_MODE = "synchronous_mode_strict"
@@ -26,8 +27,7 @@ _SEMI_SYNC_COUNT = ("rpl_semi_sync_source_wait_for_replica_count", "rpl_semi_syn
 Settings = Mapping[str, object]
 
 
-@dataclass(frozen=True, slots=True)
-class AwaitedCopies:
+class AwaitedCopies(Struct, frozen=True):
     """The copies, the leader's included, without which a `setting` lets no write succeed.
 
     `among` is how many copies it accepts, if it names them. `is_assumed` means that a failover manager could lift it.

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from functools import lru_cache
 
+from msgspec import Struct
+
 from archlint.analysis.load.instances import fewest, scale, zones
 from archlint.analysis.memo import once
 from archlint.analysis.replication.members import (
@@ -18,7 +20,6 @@ from archlint.analysis.replication.members import (
 from archlint.analysis.technology import behaves, mode_of, runs, served_at
 from archlint.analysis.timing.proxies import standbys
 from archlint.analysis.values import Basis, Known, Unknown
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, Network, given, present, stated
 
 LEAST_THAT_ELECT = 3
@@ -30,8 +31,7 @@ MOST_VOTERS_OF_MONGODB = 7
 UNSHARDED_MODES = frozenset({"replication", "sentinel", "replica-set", "primary-replica"})
 
 
-@dataclass(frozen=True, slots=True)
-class Replication:
+class Replication(Struct, frozen=True):
     """A datastore's size. `nodes` is the total across all `shards`, and `copies` is the replica count per record.
 
     `copies_field` is the field that determines `copies`.

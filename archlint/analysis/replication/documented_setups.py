@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
+from msgspec import Struct
+
 from archlint.analysis.machines import is_managed
 from archlint.analysis.technology import mode_of, runs
-from archlint.common.records import dataclass
 from archlint.knowledge.parsing import rows_of
 from archlint.system.elements import Component
 
 
-@dataclass(frozen=True, slots=True)
-class Setup:
+class Setup(Struct, frozen=True):
     """How a component gets `count` instances that replace each other, and the `fields` that declare it.
 
     `instruction` has no final full stop. `topic_fields` go on each topic of a broker. A `count` of 0 means that no edit

@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
+from msgspec import Struct
+
 from archlint.analysis.load.connections.callers import calls_to, reads_from
 from archlint.analysis.replication.redundancy import Redundancy
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass
 from archlint.system.elements import Cache, Component, Datastore, Dependency, stated
 
 _READS_FROM_COPIES = ("replicas", "any")
 _WRITE_STRATEGIES = frozenset({"write-through", "write-back"})
 
 
-@dataclass(frozen=True, slots=True)
-class StoreLeader:
+class StoreLeader(Struct, frozen=True):
     """A node for a store with its leader, which accepts the writes. The bare component is the store for reads."""
 
     of: Component

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.quorums import majority
 from archlint.analysis.modes import word_in
 from archlint.analysis.technology import (
@@ -15,14 +17,12 @@ from archlint.analysis.technology import (
     slug_of,
 )
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass
 from archlint.knowledge.catalogue import Catalogue
 from archlint.system.elements import NONE, Component, Topic, present, stated
 lazy from archlint.manifest.models.components.storage import MemberSpec
 
 
-@dataclass(frozen=True, slots=True)
-class Voters:
+class Voters(Struct, frozen=True):
     """The number of members that vote, and the field that declares it."""
 
     count: int

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any, Literal
 
+from msgspec import Struct
+
 from archlint.analysis.evidence import verification_of
 from archlint.analysis.protections.single_points import TOO_FEW_VOTERS
 from archlint.analysis.replication.counts import keeps_data, replication_of
@@ -12,7 +14,6 @@ from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.requests.covers import cover_of_failover
 from archlint.analysis.technology import logical_stores
 from archlint.analysis.values import Known, assumed
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Broker, Component, Datastore, System, stated
 
 RESPONSE = ("monitoring.detection", "response.acknowledge", "response.mitigate")
@@ -27,8 +28,7 @@ SMALL_LOSSES = ("instance", "host", "rack", "zone")
 """The losses that an `rto` without a class of failure applies to."""
 
 
-@dataclass(frozen=True, slots=True)
-class RecoveryTime:
+class RecoveryTime(Struct, frozen=True):
     """The least time until a component serves again, and the field that declares it. If `manual`, people must act."""
 
     seconds: float

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from functools import lru_cache
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.quorums import majority
 from archlint.analysis.load.instances import zones
 from archlint.analysis.memo import once
@@ -38,7 +41,6 @@ from archlint.analysis.settings.switches import switched_off
 from archlint.analysis.technology import behaves
 from archlint.analysis.timing.proxies import has_standby
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Broker, Component, Network, Service, Topic, stated
 lazy from archlint.analysis.replication.proxy_nodes import is_reached_at_one_node
 
@@ -46,8 +48,7 @@ COPIES_OF_A_QUORUM_QUEUE = 3
 """RabbitMQ's default of `x-quorum-initial-group-size`."""
 
 
-@dataclass(frozen=True, slots=True)
-class Redundancy:
+class Redundancy(Struct, frozen=True):
     """`needed` of `copies` must be left. With `leader`, one copy accepts the writes, and another must take over.
 
     If `voters` run on the same nodes, that takeover needs a majority of them. With `elects`, it succeeds whenever

@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.analysis.memo import once
 from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.settings.meanings import defaults_of
 from archlint.analysis.technology import behaves
 from archlint.analysis.timing.balancers import balancer_of, balancers_before, time_waited_for
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Flow, Service, stated, works
 
 
-@dataclass(frozen=True, slots=True)
-class Removal:
+class Removal(Struct, frozen=True):
     """The `seconds` until a failed instance gets no more requests, or None if they aren't set."""
 
     seconds: float | None

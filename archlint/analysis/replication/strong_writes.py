@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.tail import share_quantile
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.geography.gravity import Geography, commit_time, copies_by_region, sequential_time
@@ -13,7 +15,6 @@ from archlint.analysis.replication.writes import synchronous_replicas, waits_for
 from archlint.analysis.requests.objectives import Objectives
 from archlint.analysis.technology import served_at
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass
 from archlint.system.elements import Call, Datastore, given, stated
 lazy from archlint.analysis.timing.critical_path import Path
 
@@ -21,8 +22,7 @@ _TimeLimit = tuple[float, str, str, float]
 """The `limit`, `limited_by`, `quantile` and `in_a_row` fields of a `StrongWrite`."""
 
 
-@dataclass(frozen=True, slots=True)
-class StrongWrite:
+class StrongWrite(Struct, frozen=True):
     """The network time of a write and the time that its call may take, in seconds.
 
     `limited_by` is "timeout", or the name of the element that has a latency SLO at the `quantile`. `in_a_row`

@@ -6,6 +6,8 @@ import heapq
 from collections.abc import Callable, Collection, Container, Iterable, Iterator, Sequence
 from functools import cache, cached_property
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.formulas.closures.widest import Closures, Edges
 from archlint.analysis.memo import once
@@ -20,13 +22,11 @@ from archlint.analysis.requests.paths import (
     share_of,
 )
 from archlint.analysis.requests.units import request_makes, restriction_of
-from archlint.common.records import dataclass
 from archlint.system.elements import Cache, Call, Caller, Component, Dependency, Element, Flow, Outside, Publish, System
 from archlint.system.implied_calls import to_broker
 
 
-@dataclass(frozen=True, slots=True)
-class Reached:
+class Reached(Struct, frozen=True):
     """The entry and flow whose requests reach a component, and the share of those requests that need it."""
 
     entry: Component

@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.tail import NAMES
 from archlint.analysis.requests.graph import Reached, reach
 from archlint.analysis.requests.slo_scope import SloScope, own_flow
 from archlint.analysis.requests.started_work import work_started_by
 from archlint.analysis.requests.units import causes_of, restriction_of
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Call, Caller, Component, Consume, Element, Flow, given, stated
 
 BEYOND_ONE_PROVIDER = 0.9999
@@ -19,8 +21,7 @@ LATENCY_GOALS = tuple(f"latency_{name}" for name in NAMES)
 """The latency fields of an SLO."""
 
 
-@dataclass(frozen=True, slots=True)
-class Promise:
+class Promise(Struct, frozen=True):
     """An SLO `value` that applies to a component, the `flow` that sets it, and the `share` of its requests there."""
 
     value: float
@@ -28,8 +29,7 @@ class Promise:
     share: float = 1.0
 
 
-@dataclass(frozen=True, slots=True)
-class LatencyLimit:
+class LatencyLimit(Struct, frozen=True):
     """A latency target in seconds at the quantile `q`, set by `field` of the element `at`.
 
     `share` is the share of those requests that make the call in question.

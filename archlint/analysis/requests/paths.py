@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
+from msgspec import Struct
+
 from archlint.analysis.memo import once
 from archlint.analysis.requests.covers import (
     AT_ONCE,
@@ -18,7 +20,6 @@ from archlint.analysis.requests.covers import (
 )
 from archlint.analysis.requests.optional_caches import falls_back_to_store
 from archlint.analysis.requests.units import request_makes
-from archlint.common.records import dataclass
 from archlint.system.elements import (
     Cache,
     Call,
@@ -39,8 +40,7 @@ type Entry = Flow | Component
 """A flow, or a component where requests enter a system that has no SLO."""
 
 
-@dataclass(frozen=True, slots=True)
-class Reliance:
+class Reliance(Struct, frozen=True):
     """What an edge needs in spite of its protections: one of the `providers`, for a `share` of its requests."""
 
     providers: tuple[Component, ...]

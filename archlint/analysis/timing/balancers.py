@@ -6,12 +6,13 @@ import math
 from collections.abc import Container, Iterable, Mapping, Sequence
 from typing import Any, Literal
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.queueing import erlang_b
 from archlint.analysis.memo import once
 from archlint.analysis.settings.meanings import counts_for, defaults_of
 from archlint.analysis.technology import behaves, is_proxy, known_technology
 from archlint.analysis.timing.proxies import has_standby, longest_wait, passes_on
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Flow, Network, Service, stated, works
 
 Failure = Literal["connect", "timeout", "5xx", "reset"]
@@ -27,8 +28,7 @@ _BALANCER_KINDS = ("balancer", "load-balancer", "ingress")
 _ALL_FAILURES = frozenset({"connect", "timeout", "5xx", "reset"})
 
 
-@dataclass(frozen=True, slots=True)
-class Ejection:
+class Ejection(Struct, frozen=True):
     """A rule that takes an instance out for `time` seconds after `failures` failures, in a row or in a `window`."""
 
     on: frozenset[str]
@@ -38,8 +38,7 @@ class Ejection:
     max_share: float
 
 
-@dataclass(frozen=True, slots=True)
-class Balancer:
+class Balancer(Struct, frozen=True):
     """How a load balancer spreads, retries and ejects.
 
     `timeout` is for one attempt, in seconds, and infinite if unknown. `method` is None if unknown. `network` may be a

@@ -13,12 +13,13 @@ from functools import cache, cached_property, partial
 from itertools import chain
 from operator import itemgetter
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.tail import LatencyTerm, Quantiles, leaves, quantile_from_mean, share_quantile
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.requests.kinds import made_together, stages
 from archlint.analysis.timing.steps import DIRECT, DownstreamCalls, Step, Transit, Way
-from archlint.common.records import dataclass
 from archlint.system.elements import Call, Caller, Component, Flow
 
 MOST_PARTS = 1000
@@ -29,8 +30,7 @@ type _MeasureCache = dict[Hashable, dict[int, tuple[object, object]]]
 """By measure and by `id` of the ways: the ways (kept alive so that the id stays theirs) and their value."""
 
 
-@dataclass(frozen=True, slots=True)
-class UnknownTail:
+class UnknownTail(Struct, frozen=True):
     """A step that doesn't declare the quantile that a bound needs. The call `limited_by` ends it after `seconds`."""
 
     step: Step
@@ -38,8 +38,7 @@ class UnknownTail:
     seconds: float = math.inf
 
 
-@dataclass(frozen=True, slots=True)
-class Interval:
+class Interval(Struct, frozen=True):
     """Bounds on a latency quantile, in seconds. At `high`, each response is slower for a share `tail` of requests."""
 
     low: float
@@ -47,8 +46,7 @@ class Interval:
     tail: float
 
 
-@dataclass(frozen=True, slots=True)
-class Path:
+class Path(Struct, frozen=True):
     """The critical path from an entry. It has one way, a sequence of stages, for each kind of request."""
 
     entry: Component

@@ -6,6 +6,8 @@ import math
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cached_property
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import consumes_causing, may_cause, may_lead_to
@@ -23,14 +25,12 @@ from archlint.analysis.timing.retry_policy import (
     waits,
 )
 from archlint.analysis.values import Derived, Known, Unknown, combine, gather
-from archlint.common.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Consume, System, Topic, given
 lazy from archlint.analysis.timing.caller_deadlines import caller_deadlines
 lazy from archlint.analysis.timing.library_defaults import retry_schedule
 
 
-@dataclass(frozen=True, slots=True)
-class _CallOnly:
+class _CallOnly(Struct, frozen=True):
     """A graph node for a call without the calls that cause it."""
 
     call: Call

@@ -10,6 +10,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import combinations, islice
 from typing import NamedTuple
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.analysis.formulas.thresholds import TOLERANCE, exceeds
 from archlint.analysis.memo import once
@@ -27,7 +29,6 @@ from archlint.analysis.timing.retry_policy import (
 )
 from archlint.analysis.timing.usual_times import Batch, usual_time
 from archlint.analysis.values import Derived, Known, Unknown, combine
-from archlint.common.records import dataclass
 from archlint.system.elements import Call, Caller, Component, Consume, Service, stated
 from archlint.system.implied_calls import to_broker, to_fallbacks
 lazy from archlint.analysis.formulas.tail import NAMES, LatencyTerm, leaves, quantiles_of
@@ -100,8 +101,7 @@ def time_waited(call: Call, retries: Retries) -> Derived[float]:
     return Known(min(total, deadline.value) if isinstance(deadline, Known) else total, "derived")
 
 
-@dataclass(frozen=True, slots=True)
-class SlowTargets:
+class SlowTargets(Struct, frozen=True):
     """The longest that a request waits if some targets are slow together, and the longest call to each target."""
 
     seconds: float
@@ -205,8 +205,7 @@ def _rounds_with_call(call: Call, batch: Batch) -> int:
     return max(1, math.ceil(batch.size * share_of_messages / batch.at_once - TOLERANCE))
 
 
-@dataclass(frozen=True, slots=True)
-class TooLong:
+class TooLong(Struct, frozen=True):
     """Slow targets that together take longer than a limit. `steps` and `calls` are as in `Work`."""
 
     slow: SlowTargets
@@ -218,8 +217,7 @@ class TooLong:
         return self.slow.seconds
 
 
-@dataclass(frozen=True, slots=True)
-class Work:
+class Work(Struct, frozen=True):
     """How long one kind of request keeps a service at work.
 
     `steps` are for one, two and all targets slow. `calls` are all that the request waits for, and `waits` has the

@@ -7,8 +7,9 @@ from collections.abc import Iterator, Sequence
 from functools import cached_property
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.tail import LatencyTerm, Quantiles
-from archlint.common.records import dataclass
 from archlint.system.elements import Call
 
 EXACT = 30
@@ -21,8 +22,7 @@ type Way = tuple[tuple[Step, ...], ...]
 """The stages of the calls that one kind of request makes."""
 
 
-@dataclass(frozen=True, slots=True)
-class Transit:
+class Transit(Struct, frozen=True):
     """What a call spends on its way: a round trip between regions, and the proxies that it passes.
 
     `between_regions` is from the caller's farthest region, and infinite where the link declares no time.
@@ -39,8 +39,7 @@ class Transit:
 DIRECT = Transit()
 
 
-@dataclass(frozen=True, slots=True)
-class Step:
+class Step(Struct, frozen=True):
     """One call on a critical path, as a part of the total latency.
 
     `ways` are the calls that its target makes, if the target declares no latency: one way for each kind of request.

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import TOLERANCE
 from archlint.analysis.load.capacity import ThroughputLimit
 from archlint.analysis.load.instances import greatest, measured_rate, shared_capacities
@@ -14,7 +16,6 @@ from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.survivors import Scenario, serving_instances, survivors
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.system.elements import Broker, Cache, Component, Datastore, Service, Topic, stated
 
 type Amounts = Callable[[Component], Amount]

@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable
 
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import exceeds, fewest, quotient
 from archlint.analysis.load.consumers import (
     Group,
@@ -30,7 +32,6 @@ from archlint.analysis.technology import is_log
 from archlint.analysis.usage.model import Basis, Usage
 from archlint.analysis.usage.survivors import LARGEST_ZONE, ONE_INSTANCE, InstanceDown, Scenario, ZonesDown, survivors
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.system.elements import Component, Consume, Service, given
 lazy from archlint.analysis.load.partitions.lanes import Lane
 

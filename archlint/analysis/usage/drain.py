@@ -8,6 +8,8 @@ from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import NamedTuple
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.thresholds import exceeds, quotient
 from archlint.analysis.load.capacity import Capacity, ThroughputLimit
 from archlint.analysis.load.connections.callers import sharing_pool
@@ -30,15 +32,13 @@ from archlint.analysis.usage.capacities import Amounts, capacity_usages, limit_s
 from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.usage.resources import held_by_requests
 from archlint.analysis.values import lower_bound_sum
-from archlint.common.records import dataclass
 from archlint.system.elements import Cache, Call, Caller, Component, Consume, Publish, Service, given
 
 type _Node = Consume | Call | Publish | tuple[Component, str | None]
 """A message, a call or publish, or a request to a component with its kind of access."""
 
 
-@dataclass(frozen=True, slots=True)
-class Drain:
+class Drain(Struct, frozen=True):
     """The messages per second that are `arriving`, and the `rate` at which they can be processed; infinite if unknown.
 
     `limited_by` is the component whose limit is below the busiest consumer's, if any.

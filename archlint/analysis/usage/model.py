@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import at_least, exceeds, quotient
 from archlint.analysis.load.instances import Scale
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Consume, Element, Service, stated
 
 
-@dataclass(frozen=True, slots=True)
-class Growth:
+class Growth(Struct, frozen=True):
     """How autoscaling follows the `requests` of a service, of which one replica serves `rate`."""
 
     service: Service
@@ -24,8 +25,7 @@ class Growth:
         return self.size.at(self.requests * multiple, self.rate) or self.size.most
 
 
-@dataclass(frozen=True, slots=True)
-class Basis:
+class Basis(Struct, frozen=True):
     """How well a limit is known. Unless it `proves_room`, it can show an overload, but not that a load fits.
 
     `best_limit` is the limit with parallel batches and the best placement of a hot key, where these apply.
@@ -39,8 +39,7 @@ class Basis:
 EXACT = Basis()
 
 
-@dataclass(frozen=True, slots=True)
-class Usage:
+class Usage(Struct, frozen=True):
     """The `peak` demand for a resource that `serving` instances provide, `each` the amount that `field` sets.
 
     `running` is the component's instances before any loss, or 0 if their number doesn't matter. `taken` is the share

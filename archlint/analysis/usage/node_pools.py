@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import at_least, at_most
 from archlint.analysis.load import instances
 from archlint.analysis.orchestration import EVERY_HOST
 from archlint.analysis.timing.proxies import standbys
 from archlint.analysis.usage.survivors import guests_of
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Job, stated
 lazy from archlint.analysis.load.capacity import Capacity
 
@@ -21,8 +23,7 @@ NODE_SIZES = {
 """For each resource, the fields of a host that can give the size of one node. The first that is set counts."""
 
 
-@dataclass(frozen=True, slots=True)
-class Request:
+class Request(Struct, frozen=True):
     """What `each` of the `count` instances of a guest reserves. Without a count, one runs on every node."""
 
     guest: Component
@@ -30,8 +31,7 @@ class Request:
     count: int | None
 
 
-@dataclass(frozen=True, slots=True)
-class Room:
+class Room(Struct, frozen=True):
     """One resource of a host's nodes: the `size` of a node, and the requests of the guests that declare one."""
 
     resource: str

@@ -6,6 +6,8 @@ import math
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.connections.callers import (
     connections_in_use,
@@ -25,7 +27,6 @@ from archlint.analysis.usage.consumers import as_hot_partition, consumer_usage, 
 from archlint.analysis.usage.model import Growth, Usage, fullest
 from archlint.analysis.usage.survivors import Scenario, serving_instances
 from archlint.analysis.values import Known, lower_bound_sum
-from archlint.common.records import replace
 from archlint.manifest.absent import present
 from archlint.system.elements import Call, Component, Consume, Network, Service, given, stated
 lazy from archlint.analysis.load.connections.poolers import server_pools

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Set
 
+from msgspec import Struct
+
 from archlint.analysis.availability.domains import Domain, Topologies
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.instances import fullest_zone, greatest, placement, possible_zones, serving_nodes, zones
@@ -11,26 +13,22 @@ from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.technology import does, logical_stores, runs
 from archlint.analysis.timing.proxies import standbys
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass
 from archlint.system.elements import Broker, Cache, Call, Component, Datastore, Network, stated
 
 
-@dataclass(frozen=True, slots=True)
-class ZonesDown:
+class ZonesDown(Struct, frozen=True):
     """The loss of these zones. Without `names`, each resource loses the zone that costs it most."""
 
     names: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class InstanceDown:
+class InstanceDown(Struct, frozen=True):
     """The loss of one instance `of` a component. Without one, each resource loses the instance that costs it most."""
 
     of: Component | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Outage:
+class Outage(Struct, frozen=True):
     """The failure domains that are lost, and the further instances of each component that get no requests."""
 
     domains: Set[Domain]

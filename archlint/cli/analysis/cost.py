@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import click
+from msgspec.structs import replace
 
 from archlint.cli.parameters import format_option
 from archlint.cli.queries import (
@@ -16,7 +17,6 @@ from archlint.cli.queries import (
     request_of,
 )
 from archlint.cli.reports import ReportingCommand, put_answer
-from archlint.common.records import replace
 lazy from archlint.queries.cost import cost, with_full_resources
 lazy from archlint.queries.headroom import headroom
 lazy from archlint.queries.severities import cost_severity

@@ -7,11 +7,11 @@ from collections.abc import Callable
 from pathlib import Path
 
 import click
+from msgspec.structs import replace
 
 from archlint.cli.output import show_notes, to_stderr
 from archlint.cli.queries import manifests_of, open_workspace, request_of
 from archlint.common.phrases import counted
-from archlint.common.records import replace
 from archlint.files.boundary import reject_link_out, root_of, why_outside
 from archlint.files.errors import UsageError
 from archlint.manifest.field_paths import parent_of

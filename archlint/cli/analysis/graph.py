@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import click
+from msgspec.structs import replace
 
 from archlint.cli.parameters import format_option, rules_option
 from archlint.cli.progress import progress
@@ -12,7 +13,6 @@ from archlint.cli.queries import answer_exit_code, open_workspace, query_options
 from archlint.cli.reports import ReportingCommand, put
 from archlint.cli.settings import RunSettings
 from archlint.common.phrases import did_you_mean
-from archlint.common.records import replace
 from archlint.files.errors import UsageError
 lazy from archlint.engine.session import run
 lazy from archlint.queries.graph import graph, with_finding_counts, with_usage_of_limits

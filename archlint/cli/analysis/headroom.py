@@ -6,12 +6,12 @@ from functools import partial
 from typing import Any
 
 import click
+from msgspec.structs import replace
 
 from archlint.cli.parameters import format_option
 from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
 from archlint.cli.reports import ReportingCommand, put_answer
-from archlint.common.records import replace
 from archlint.engine.configuration.keys import FAIL_LEVELS
 lazy from archlint.queries.headroom import fits_declared_load, headroom, with_tried_values
 lazy from archlint.queries.severities import headroom_severity

@@ -6,13 +6,13 @@ from functools import partial
 from typing import Any
 
 import click
+from msgspec.structs import replace
 
 from archlint.cli.parameters import format_option
 from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
 from archlint.cli.reports import ReportingCommand, put, put_answer
 from archlint.common.phrases import counted, did_you_mean
-from archlint.common.records import replace
 from archlint.files.errors import UsageError
 lazy from archlint.analysis.analyses import Analyses
 lazy from archlint.analysis.availability.domains import Domain

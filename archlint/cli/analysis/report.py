@@ -5,13 +5,13 @@ from __future__ import annotations
 from typing import Any
 
 import click
+from msgspec.structs import replace
 
 from archlint.cli.parameters import rules_option
 from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, open_workspace, prices_option, query_options, request_of
 from archlint.cli.reports import ReportingCommand, put
 from archlint.cli.settings import RunSettings
-from archlint.common.records import replace
 lazy from archlint.analysis.load.provenance import all_estimates
 lazy from archlint.engine.session import run
 lazy from archlint.queries.review import review

@@ -6,6 +6,7 @@ from functools import partial
 from typing import Any
 
 import click
+from msgspec.structs import replace
 
 from archlint.cli.output import show_notes
 from archlint.cli.parameters import format_option
@@ -14,7 +15,6 @@ from archlint.cli.queries import answer_exit_code, gate_options, open_workspace,
 from archlint.cli.reports import ReportingCommand, put, put_answer
 from archlint.cli.settings import RunSettings
 from archlint.common.phrases import listed_names
-from archlint.common.records import replace
 from archlint.files.errors import UsageError
 lazy from archlint.analysis.analyses import Analyses
 lazy from archlint.analysis.load.provenance import estimates_behind_objectives

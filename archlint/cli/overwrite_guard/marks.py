@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable
 from urllib.parse import quote, unquote
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 _MARK = re.compile(
     r'(?:# |// |\[//\]: # \(|  "x-archlint": ")Written by archlint (\w+)(?: from (\S+))?, checksum (\w{16})(?:\)|",)?'
@@ -17,8 +17,7 @@ _COMMENTS = {".md": "\n[//]: # ({})\n", ".js": "// {}\n"}
 """Markdown has no comments; a link that nothing refers to is shown by no renderer."""
 
 
-@dataclass(frozen=True, slots=True)
-class Mark:
+class Mark(Struct, frozen=True):
     """A file's "Written by archlint" line. `manifests` are the sources of an index; `is_intact` means unedited."""
 
     command: str

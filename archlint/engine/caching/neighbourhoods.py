@@ -24,11 +24,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache, reduce
 from operator import or_
 
+from msgspec import Struct
+
 from archlint.analysis.availability.cuts import is_followed_with_others
 from archlint.analysis.availability.downtime import Budget, Failure
 from archlint.analysis.formulas.closures.bits import chosen
 from archlint.analysis.formulas.graph import Graph, cyclic_components, strongly_connected_components
-from archlint.common.records import dataclass
 from archlint.engine.caching.outlines import ALL_SYSTEMS, CREDENTIALS, SYSTEM, WHOLE_SYSTEM, Outline, OutlineEdge
 from archlint.files.disk_cache import digest
 
@@ -37,8 +38,7 @@ FileSet = int
 _ALL_FILES: FileSet = -1
 
 
-@dataclass(frozen=True, slots=True)
-class Neighbourhood:
+class Neighbourhood(Struct, frozen=True):
     """The files that can change the results of one system, by their position in the run.
 
     The whole text of `files` matters. The `witnesses` only matter because they declare the shared `facts`.

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.downtime import Budget, Failure, Failures, with_stated_recovery
 from archlint.analysis.availability.extents import EDGES_OF_ONE
@@ -12,7 +14,6 @@ from archlint.analysis.availability.planes import is_control
 from archlint.analysis.limits.filling import read_settings
 from archlint.analysis.requests.slo_scope import SloScope, is_critical
 from archlint.analysis.technology import running
-from archlint.common.records import dataclass
 from archlint.engine.findings.between_systems import accounts_of, declared_regions
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.reporting.redaction import may_quote_credentials
@@ -46,8 +47,7 @@ WHOLE_SYSTEM = ""
 _DESCRIPTIVE_FIELDS = frozenset({"description", "owner", "tags"})
 
 
-@dataclass(frozen=True, slots=True)
-class OutlineEdge:
+class OutlineEdge(Struct, frozen=True):
     """An edge from one component to others, each named `system/name`.
 
     `plain` means that it concerns only its two ends and what is upstream and downstream of them; for a call, the target
@@ -61,8 +61,7 @@ class OutlineEdge:
     fans_out: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Outline:
+class Outline(Struct, frozen=True):
     """The parts of one manifest that can change the results of other systems.
 
     `system` is None if no name can be read. `sound` means that the file alone has no errors. `facts` are what systems

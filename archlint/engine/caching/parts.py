@@ -7,8 +7,9 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 
+from msgspec import Struct
+
 from archlint.common.notes import Note
-from archlint.common.records import dataclass
 from archlint.engine.findings.results import (
     Fault,
     MissingFields,
@@ -40,8 +41,7 @@ _NO_GAPS = Gaps(None, None, (), ())
 """Nobody is asked about the system of another team."""
 
 
-@dataclass(frozen=True, slots=True)
-class SystemResult:
+class SystemResult(Struct, frozen=True):
     """The results of the checks for one system, other than findings.
 
     `unevaluated` has codes, missing fields and the routes of the subjects.
@@ -63,8 +63,7 @@ class SystemResult:
     dated_facts: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class ReportPart:
+class ReportPart(Struct, frozen=True):
     """The share of one file in a report. `verdict` is None if the file has no system that can be checked.
 
     `name` is the name of the file's system. `ties` are the other files that its findings are in, or act on.

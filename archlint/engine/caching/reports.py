@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
+from msgspec import Struct
+
 from archlint.common.notes import Note
-from archlint.common.records import dataclass
 from archlint.engine.caching.encoding import from_json_data, to_json_data
 from archlint.engine.caching.keys import options_key, settings_keys
 from archlint.engine.findings.results import (
@@ -50,8 +51,7 @@ lazy from archlint.files.tree import Tree
 CheckRevision = Callable[[Sequence["Source"], "Request", Admits, "SettingsOf"], "CheckedRevision"]
 
 
-@dataclass(frozen=True, slots=True)
-class CachedReport:
+class CachedReport(Struct, frozen=True):
     """The parts of a Report that cannot be rebuilt from the request. `files` are the paths that it is drafted from."""
 
     findings: tuple[ReportedFinding, ...]
@@ -83,8 +83,7 @@ class CachedReport:
     dated_facts: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class RecordedRun:
+class RecordedRun(Struct, frozen=True):
     """One checked revision, and what the checks asked for."""
 
     checked: CheckedRevision

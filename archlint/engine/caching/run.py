@@ -8,7 +8,8 @@ from functools import cached_property
 from itertools import accumulate, chain
 from typing import Any
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.caching import workers
 from archlint.engine.caching.encoding import from_json_data, to_json_data
 from archlint.engine.caching.keys import run_key, settings_keys

@@ -8,7 +8,9 @@ from collections.abc import Iterable, Mapping
 from typing import Any, Literal
 lazy import tomllib
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.engine.findings.manifest_errors import NOT_YAML
 from archlint.files.boundary import why_outside
 from archlint.files.discovery import shown_path
@@ -29,8 +31,7 @@ TABLE = ("tool", "archlint")
 _TOML_POSITION = r" \(at line (?P<line>\d+), column (?P<column>\d+)\)$"
 
 
-@dataclass(frozen=True, slots=True)
-class Mistake:
+class Mistake(Struct, frozen=True):
     """What is wrong with the key, or with the value, of a path in a configuration."""
 
     path: Path
@@ -38,8 +39,7 @@ class Mistake:
     on: Literal["key", "value"] = "value"
 
 
-@dataclass(frozen=True, slots=True)
-class ConfigurationFile:
+class ConfigurationFile(Struct, frozen=True):
     """A parsed configuration file. `path` is absolute, and `data` is the content of the TOML table `table`.
 
     `root` is the root of the file's repository, and all paths that the file names must be inside it. It is None for a

@@ -6,8 +6,9 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal
 
+from msgspec import Struct
+
 from archlint.common.phrases import did_you_mean
-from archlint.common.records import dataclass
 from archlint.engine.configuration.file import Mistake
 from archlint.engine.running.profiles import PROFILES
 from archlint.manifest.text.problems import Path
@@ -19,8 +20,7 @@ FAIL_LEVELS = ("error", "warning", "info", "never")
 SEVERITIES = ("error", "warning", "info")
 
 
-@dataclass(frozen=True, slots=True)
-class Text:
+class Text(Struct, frozen=True):
     """The type of a string. It must be one of `choices`, or match `pattern` as `example` does, if these are set."""
 
     choices: tuple[str, ...] = ()
@@ -45,8 +45,7 @@ class Text:
         return {"enum": list(self.choices)} if self.choices else {"type": "string", "minLength": 1}
 
 
-@dataclass(frozen=True, slots=True)
-class Matchers:
+class Matchers(Struct, frozen=True):
     """The type of PromQL label matchers. One bad regular expression makes Prometheus reject the whole rule file."""
 
     def mistakes(self, value: object, path: Path) -> Iterator[Mistake]:
@@ -77,8 +76,7 @@ def _re2_problem(pattern: str) -> str | None:
     return None
 
 
-@dataclass(frozen=True, slots=True)
-class Texts:
+class Texts(Struct, frozen=True):
     """The type of a list of strings. With `or_one`, a single string is allowed too."""
 
     or_one: bool = False
@@ -105,8 +103,7 @@ class Texts:
         return {"anyOf": [Text().schema(), list_schema]} if self.or_one else list_schema
 
 
-@dataclass(frozen=True, slots=True)
-class Flag:
+class Flag(Struct, frozen=True):
     """The type of a boolean."""
 
     def mistakes(self, value: object, path: Path) -> Iterator[Mistake]:
@@ -118,8 +115,7 @@ class Flag:
         return {"type": "boolean"}
 
 
-@dataclass(frozen=True, slots=True)
-class Table:
+class Table(Struct, frozen=True):
     """The type of a table whose names the user chooses. All values have the type `of`."""
 
     of: Kind
@@ -136,8 +132,7 @@ class Table:
         return {"type": "object", "additionalProperties": self.of.schema()}
 
 
-@dataclass(frozen=True, slots=True)
-class Fields:
+class Fields(Struct, frozen=True):
     """The type of a table with fixed names, each with its type."""
 
     kinds: Mapping[str, Kind]
@@ -158,8 +153,7 @@ class Fields:
         return {"type": "object", "additionalProperties": False, "properties": properties}
 
 
-@dataclass(frozen=True, slots=True)
-class Anything:
+class Anything(Struct, frozen=True):
     """The type of a check's option. Any value passes here; it is validated against the check later."""
 
     def mistakes(self, value: object, path: Path) -> Iterator[Mistake]:
@@ -191,8 +185,7 @@ _METRICS = Fields(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Key:
+class Key(Struct, frozen=True):
     """A key of the configuration, with its type and its documentation.
 
     `of` is what the key applies to: each manifest that the configuration is nearest to, the run, or the file itself.

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.configuration.keys import suggestion
 from archlint.engine.configuration.search import Configuration, ConfiguredValue
 from archlint.knowledge.metrics.mapping import MetricMapping, built_in_mapping

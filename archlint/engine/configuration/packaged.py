@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import os
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.configuration.file import ConfigurationFile, Mistake, read
 from archlint.engine.configuration.requirements import RequirementError, missing_plugins, parse_requirement
 from archlint.engine.registry.plugins import CONFIGURATION, configuration_of, find_entry_points

@@ -8,7 +8,8 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from typing import Any
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.configuration.file import ConfigurationFile
 from archlint.engine.configuration.keys import mistakes
 from archlint.engine.registry.registry import Registry

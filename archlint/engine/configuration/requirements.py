@@ -5,9 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping
 
+from msgspec import Struct
 lazy from packaging.specifiers import InvalidSpecifier, Specifier
-
-from archlint.common.records import dataclass
 
 _RELEASE = re.compile(r"\d+(?:\.\d+)*")
 _REQUIREMENT = re.compile(r"\s*(?P<name>[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?)\s*(?P<versions>.*)", re.DOTALL)
@@ -17,8 +16,7 @@ class RequirementError(ValueError):
     """A requirement that cannot be read."""
 
 
-@dataclass(frozen=True, slots=True)
-class Requirement:
+class Requirement(Struct, frozen=True):
     """The normalised name of a distribution, and the versions of it that are allowed."""
 
     name: str

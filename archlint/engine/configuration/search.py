@@ -7,7 +7,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import Any
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.configuration.file import (
     NAMES,
     PYPROJECT,
@@ -29,8 +30,7 @@ lazy from archlint.files.files import Files
 lazy from archlint.files.gitignore import Rules, configured_rules
 
 
-@dataclass(frozen=True, slots=True)
-class ConfiguredValue:
+class ConfiguredValue(Struct, frozen=True):
     """A value in a configuration, with its `file` and its `path` in the settings of that file."""
 
     value: Any
@@ -56,8 +56,7 @@ class ConfiguredValue:
         return self.file.error([Mistake((*self.path, *subpath), message)])
 
 
-@dataclass(frozen=True, slots=True)
-class Configuration:
+class Configuration(Struct, frozen=True):
     """The files that apply; each extends the file before it. Empty if nothing is configured."""
 
     files: tuple[ConfigurationFile, ...] = ()

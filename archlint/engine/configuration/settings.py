@@ -5,7 +5,9 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
+from archlint.common.records import compare_without
 from archlint.engine.configuration.file import Mistake
 from archlint.engine.configuration.search import NO_CONFIGURATION, Configuration, Configurations, ConfiguredValue
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
@@ -31,8 +33,7 @@ lazy from archlint.files.gitignore import configured_rules
 DEFAULT_PROFILE = "standard"
 
 
-@dataclass(frozen=True, slots=True)
-class CommandLine:
+class CommandLine(Struct, frozen=True):
     """The selectors and the profile on the command line. `profile` is None if it is not given."""
 
     layer: Layer = field(default_factory=Layer)
@@ -48,8 +49,8 @@ class CommandLine:
         return CommandLine(Layer(select, known(self.layer.extend_select), known(self.layer.ignore)), self.profile)
 
 
-@dataclass(frozen=True, slots=True)
-class Settings:
+@compare_without("codes")
+class Settings(Struct, frozen=True):
     """The checks, profile, options and severities for one manifest.
 
     `options` are by code, and `severities` by code and rule; both hold only what is configured. The empty rule means
@@ -63,7 +64,7 @@ class Settings:
     severities: Mapping[tuple[str, str], Severity] = field(default_factory=dict)
     left_out: frozenset[tuple[str, str]] = frozenset()
     omitted_subjects: frozenset[str] = frozenset()
-    codes: frozenset[str] = field(default=frozenset(), compare=False)
+    codes: frozenset[str] = frozenset()
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "codes", frozenset(check.code for check in self.checks))

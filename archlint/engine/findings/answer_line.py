@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 
-@dataclass(frozen=True, slots=True)
-class AnswerLine:
+class AnswerLine(Struct, frozen=True):
     """A `value` to type at a `route`, as YAML. An answer in free text has no value.
 
     The `explanation` is printed before the line. It says which answer the value stands for, or when to type another.

@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Literal
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.production.blind_spots import OriginsLine
 from archlint.production.cited_code import Protection
 
@@ -24,8 +26,7 @@ CodeNoteKind = Literal[
 ]
 
 
-@dataclass(frozen=True, slots=True)
-class CitingValue:
+class CitingValue(Struct, frozen=True):
     """A value that cites code: its `path`, its name in reports, and the `file` and `line` that declare it."""
 
     path: str
@@ -34,8 +35,7 @@ class CitingValue:
     line: int
 
 
-@dataclass(frozen=True, slots=True)
-class CodeNote:
+class CodeNote(Struct, frozen=True):
     """One place in code, and the `values` that cite it. It holds no text of that code, which may be a secret.
 
     `detail` is the kind of new work, why a file is unreadable, or the places of missing code.
@@ -89,8 +89,7 @@ def merged_notes(notes: Iterable[CodeNote]) -> tuple[CodeNote, ...]:
     )
 
 
-@dataclass(frozen=True, slots=True)
-class WatchedValue:
+class WatchedValue(Struct, frozen=True):
     """A `value` whose code at `line` of `file` is only watched. `reason` is a clause."""
 
     value: CitingValue
@@ -99,8 +98,7 @@ class WatchedValue:
     reason: str
 
 
-@dataclass(frozen=True, slots=True)
-class OriginAudit:
+class OriginAudit(Struct, frozen=True):
     """The `notes` on the citations that are stale or can't be verified, out of `total`. `counts` are of origins."""
 
     total: int

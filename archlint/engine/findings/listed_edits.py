@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from typing import Literal
 
+from msgspec import Struct
+
 from archlint.common.phrases import first_few, listed
-from archlint.common.records import dataclass
 
 EditKind = Literal["added", "gone", "renamed", "changed", "replaced"]
 WrittenKind = Literal["changed", "added", "gone", "renamed"]
@@ -13,8 +14,7 @@ EffectKind = Literal["replaced", "weakened", "cut", "eased", "deleted", "raised"
 """What an edit means, the most severe first. knowledge/manifest_edits.tsv says which field has which effect."""
 
 
-@dataclass(frozen=True, slots=True)
-class ListedEdit:
+class ListedEdit(Struct, frozen=True):
     """One edit to a `field` of its `owner`, or to the whole owner (a service, call or flow) if `field` is empty.
 
     `before` and `after` are the values as written, or the names in a rename or replacement. Each is None if that
@@ -86,8 +86,7 @@ class ListedEdit:
         return f"{subject} changes from {self.before} to {self.after}{origin}"
 
 
-@dataclass(frozen=True, slots=True)
-class WrittenEdit:
+class WrittenEdit(Struct, frozen=True):
     """An edit of a `key`, or of its whole `owner` if the key is empty. A value that may be a secret is empty.
 
     In a rename, `before` and `after` are the two names.
@@ -147,8 +146,7 @@ class WrittenEdit:
         return f"{self.subject} changes{old_value} to {self.after}"
 
 
-@dataclass(frozen=True, slots=True)
-class EditGroup:
+class EditGroup(Struct, frozen=True):
     """The edited line that a new finding is reported under. Without a known edit, it is the finding's own line."""
 
     file: str

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.plugin import ERROR, Severity
 
 
-@dataclass(frozen=True, slots=True)
-class ManifestError:
+class ManifestError(Struct, frozen=True):
     """The definition of one of MAN001 to MAN006. `documentation` has the sections of a check's docstring."""
 
     code: str

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 lazy from archlint.knowledge.languages import language_of
 
 PLACEHOLDER = "REASON"
@@ -16,8 +18,7 @@ WITHOUT_HASH_COMMENTS = (*WITHOUT_IGNORE_COMMENTS, ".js", ".ts", ".go", ".java",
 """An ignore in any changed file may name a finding in one of these."""
 
 
-@dataclass(frozen=True, slots=True)
-class NeededIgnore:
+class NeededIgnore(Struct, frozen=True):
     """An ignore that would suppress a finding. It goes above `line` of `file`.
 
     If it names its `subject`, it may stand in any file that the change touches. A deleted subject has no line.
@@ -53,8 +54,7 @@ class NeededIgnore:
         return "#" if "#" in language.comment_marks else "//"
 
 
-@dataclass(frozen=True, slots=True)
-class IgnoreChoice:
+class IgnoreChoice(Struct, frozen=True):
     """The ignore that accepts a finding for good, and its `this edit:` form. They are equal if it has no such form."""
 
     lasting: NeededIgnore

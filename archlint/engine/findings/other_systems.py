@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.discovery import Source
 from archlint.manifest.text.reader import Document
 lazy from archlint.engine.findings.fingerprint import fingerprint
@@ -28,16 +29,14 @@ def digests_left_out(export: Document) -> set[str]:
     return set(map(str, digests)) if isinstance(digests, list) else set()
 
 
-@dataclass(frozen=True, slots=True)
-class OtherSystem:
+class OtherSystem(Struct, frozen=True):
     """A system that was read but not checked. `note` has the date of an old copy, and its unknown technologies."""
 
     name: str
     note: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class UnreadSystem:
+class UnreadSystem(Struct, frozen=True):
     """A system, or a path of `others`, that could not be read. `linked_to` are the own files that may need it.
 
     `reached_through` are the systems that pass requests on to it. `uses` are its references, such as `billing/ledger`;
@@ -53,8 +52,7 @@ class UnreadSystem:
     is_path: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class AcceptedRisk:
+class AcceptedRisk(Struct, frozen=True):
     """A finding at `path` of `system`, which the system `accepted_in` accepts `by` an ignore, a waiver or a baseline.
 
     `owner` has accepted it, `at` this exposure. The last three fields say what a run knows of it now: `team` owns
@@ -88,8 +86,7 @@ class AcceptedRisk:
         return f"Accepted by {who} in its {self.by}{exposure}, {end}: {self.reason or 'no reason given'}"
 
 
-@dataclass(frozen=True, slots=True)
-class RemovedSystem:
+class RemovedSystem(Struct, frozen=True):
     """An own system that a change removes or renames. `stub` has its name and no component, so references to it fail.
 
     `old` is its manifest in the base commit.
@@ -100,8 +97,7 @@ class RemovedSystem:
     old: Source
 
 
-@dataclass(frozen=True, slots=True)
-class OtherSystems:
+class OtherSystems(Struct, frozen=True):
     """The other systems of a run. The base and the head get the same `copies`.
 
     `replaced` are the base commit's manifests that the comparison leaves out. `touched` are the own manifests

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.results import RelatedPlace
 from archlint.manifest.defaults import default_path
 from archlint.manifest.field_paths import FieldPathError, format_route, parse_route, resolve
@@ -12,8 +13,7 @@ from archlint.system.elements import Element, Outside, Path, System
 from archlint.system.suppressions import Ignore
 
 
-@dataclass(frozen=True, slots=True)
-class Located:
+class Located(Struct, frozen=True):
     """A place in a file, the route to it, and the related places that explain it."""
 
     file: str

@@ -7,7 +7,8 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 from operator import attrgetter
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.engine.findings.sites import Site
 from archlint.manifest.field_paths import format_route
 from archlint.plugin import Element, System
@@ -15,8 +16,7 @@ from archlint.plugin import Element, System
 Unevaluated = Mapping[tuple[str, tuple[str, ...]], Sequence[Element]]
 
 
-@dataclass(frozen=True, slots=True)
-class Scope:
+class Scope(Struct, frozen=True):
     """The codes of the checks that ran, and the names of the systems with valid manifests.
 
     `codes_of` has the codes for each system, whose settings may differ. `named` has all system names in the files of

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import os
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 
-@dataclass(frozen=True, slots=True)
-class Site:
+class Site(Struct, frozen=True):
     """The project and the production that a run has read for one system. Paths start at the current folder.
 
     `project` is the folder of the manifest, or the first path of `--from`.

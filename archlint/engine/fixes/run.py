@@ -6,7 +6,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from functools import partial
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding, TriedFix
 from archlint.engine.fixes.trials import FixTrials

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.notes import Note
-from archlint.common.records import replace
 from archlint.engine.findings.results import Report, ReportedAlternative, ReportedFinding, TriedFix
 from archlint.engine.running.trial_budget import FOR_FIXES, FOR_FIXES_IN_GATE, TrialBudget
 from archlint.files.log import debug, stage

@@ -10,7 +10,8 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import cache, cached_property, partial
 from typing import Any
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import AdvisedValue, Report, ReportedFinding
 from archlint.engine.fixes.reach import find_affected

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from msgspec.structs import replace
+
 from archlint.analysis.precautions.table import UNSET
-from archlint.common.records import replace
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.results import ReportedAlternative, with_sentence
 from archlint.engine.live.fixes import FixSubject

@@ -6,7 +6,8 @@ import os
 from collections import Counter
 from collections.abc import Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.memory import memory_for
 from archlint.engine.request import Request
 from archlint.files.boundary import root_of

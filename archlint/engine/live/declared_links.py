@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.selection.record import CitedLines, DeclaredLink
 from archlint.knowledge.languages import is_source_code

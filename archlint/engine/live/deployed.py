@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.requests.graph import RequestGraph
-from archlint.common.records import replace
 from archlint.engine.live.drafted_system import DraftedSystem
 from archlint.engine.live.joining import JoinedManifest
 from archlint.engine.live.links.revision import DraftedLinks

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 
+from msgspec.structs import replace
+
 from archlint.common.notes import Note
 from archlint.common.phrases import first_few
-from archlint.common.records import replace
 from archlint.engine.findings.results import Doubt, FindingRemark, ReportedFinding, with_remarks
 from archlint.importers.importing import Imported
 from archlint.importers.selection.environments import is_standby, stage_in, words_of

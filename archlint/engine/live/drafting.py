@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.manifest_errors import UNKNOWN_REFERENCE
 from archlint.engine.live.comparable import import_comparable, import_key
 from archlint.engine.live.errors import JoinError

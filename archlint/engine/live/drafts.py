@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import partial
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 lazy from archlint.engine.findings.results import Report
 lazy from archlint.engine.live.errors import JoinError
 lazy from archlint.engine.live.joining import JoinedManifest
@@ -16,8 +18,7 @@ lazy from archlint.manifest.text.reader import Document
 lazy from archlint.system.elements import Element
 
 
-@dataclass(slots=True)
-class Drafts:
+class Drafts(Struct):
     """The systems that a run has drafted from deployment files.
 
     `of` has the drafts by the name of their manifest. `unread` lists the manifests whose `from` cannot be read.

@@ -10,8 +10,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from itertools import product
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.precautions.table import PrecautionTarget
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding, with_sentence
 from archlint.engine.live.chart_values import redundancy_instruction
@@ -76,8 +78,7 @@ def field_of(path: Path) -> str:
     return ".".join(map(str, path[2:]))
 
 
-@dataclass(frozen=True, slots=True)
-class FixSubject:
+class FixSubject(Struct, frozen=True):
     """The field that a remedy changes. `path` leads to it in the draft, and `source` drafted its component.
 
     `is_stated` means that `origin` is the place of exactly that field, and not of its component. If `has_other_hosts`

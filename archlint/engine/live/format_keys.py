@@ -6,7 +6,8 @@ import math
 import re
 from functools import cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.parsing import rows_of
 from archlint.plugin import quantity
 
@@ -26,8 +27,7 @@ _QUANTITY = r"\d+(?:\.\d+)?(?:ms|s|m|h|d|[kKMGT]i?B)\b"
 _COUNT_OR_SHARE = re.compile(r"\d+%?")
 
 
-@dataclass(frozen=True, slots=True)
-class FormatKeys:
+class FormatKeys(Struct, frozen=True):
     """The keys of one source and technology. `section` is the part of the component that a remedy is about.
 
     `dialect` is a format that was converted to the source. Its keys take precedence.

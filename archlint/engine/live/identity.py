@@ -6,7 +6,8 @@ import re
 from collections.abc import Container, Iterable, Iterator, Mapping
 from itertools import islice, product
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.fingerprint import ADDRESS_VERSION, ALARMS, COMPONENT, fingerprints, route_steps
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.importers.sources.cloud.topics import TOPICS

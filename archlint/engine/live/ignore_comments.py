@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
-from archlint.common.records import dataclass
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.live.joining import JoinedManifest
@@ -33,8 +34,7 @@ lazy from archlint.knowledge.languages import language_of
 lazy from archlint.source_code.syntax.comments import comment_spans
 
 
-@dataclass(frozen=True, slots=True)
-class FileIgnores:
+class FileIgnores(Struct, frozen=True):
     """The ignore comments in the files from which a system was drafted.
 
     `system` is its linked form, if it is valid. `seen` gets each comment that is applied.

@@ -8,7 +8,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.inputs import Inputs
 from archlint.production.parts import Origin

@@ -6,8 +6,10 @@ from collections.abc import Sequence
 from functools import cache
 from itertools import product
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.precautions.table import KEY, PrecautionTarget, find_precaution
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.fix import UNSPECIFIED, Precaution
 from archlint.knowledge.parsing import rows_of
@@ -17,8 +19,7 @@ ADVISED_VALUE = "{value}"
 _MAX_DIGITS = 9
 
 
-@dataclass(frozen=True, slots=True)
-class Instruction:
+class Instruction(Struct, frozen=True):
     """A sentence with the placeholders that format_fixes.tsv describes, and its steps."""
 
     template: str = ""

@@ -11,7 +11,8 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, with_sentence
 from archlint.engine.live.instructions import is_reached

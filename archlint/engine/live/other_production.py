@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.live.errors import JoinError
 from archlint.engine.live.joining import JoinedManifest
 from archlint.importers.importing import Imported

@@ -5,8 +5,9 @@ from __future__ import annotations
 from functools import cached_property
 from typing import Any
 
+from msgspec.structs import replace
+
 from archlint.analysis.limits.filling import read_settings
-from archlint.common.records import replace
 from archlint.importers import DEPLOYED
 from archlint.importers.importing import Imported
 from archlint.knowledge.catalogue import Catalogue

@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
+from msgspec.structs import replace
+
 from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.requests.slo_scope import is_best_effort
 from archlint.analysis.requests.started_work import work_started_by
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.engine.questions.wording import question_at
 from archlint.knowledge.questions import field_questions
 from archlint.system.elements import Consume, System, stated

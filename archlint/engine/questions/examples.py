@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import round_down, round_up
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.questions.example_values import example_at, unit_of
 from archlint.knowledge.questions import EXAMPLE, FieldQuestion
@@ -15,8 +17,7 @@ _MARGIN = 2
 """An example keeps this factor away from the threshold of its question."""
 
 
-@dataclass(frozen=True, slots=True)
-class Stake:
+class Stake(Struct, frozen=True):
     """The sentence after a question, and the `least` or `most` that is a safe answer, if it names such a threshold.
 
     `effect` is a short clause on what may happen beyond the threshold.

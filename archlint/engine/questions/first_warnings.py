@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most
-from archlint.common.records import replace
 from archlint.engine.findings.places import concrete_path
 from archlint.engine.questions.attribution import answers_behind
 from archlint.engine.questions.example_values import unit_of

@@ -8,10 +8,12 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from functools import cache, cached_property
 from itertools import islice, starmap
 
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.analysis.memo import remembering
 from archlint.analysis.operations.derived_data import fills_again
 from archlint.analysis.technology import runs
-from archlint.common.records import dataclass, field, replace
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.places import concrete_path
@@ -90,8 +92,7 @@ _SAME = "SAME or "
 _OBJECTIVE = "flows.*.slo.availability"
 
 
-@dataclass(frozen=True, slots=True)
-class MissedFieldQuestion:
+class MissedFieldQuestion(Struct, frozen=True):
     """A field that checks missed, at the component where it matters most. `key` is the same in all systems.
 
     `has_threshold` means that the question names the value at which its finding begins. `is_specific` means that a
@@ -105,8 +106,7 @@ class MissedFieldQuestion:
     is_specific: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class CandidateAnswer:
+class CandidateAnswer(Struct, frozen=True):
     """The unset places at which one ordinary answer can be tried, the most important first.
 
     `answer` is its index in `ordinary_answers()`. `partner` has the answer that is tried together with it. `specific`
@@ -132,8 +132,7 @@ class CandidateAnswer:
         return (self,) if self.partner is None else (self, self.partner)
 
 
-@dataclass(frozen=True, slots=True)
-class Gaps:
+class Gaps(Struct, frozen=True):
     """All that one system does not set and that can become a question.
 
     `objective` asks for an objective if no flow has one. `calls` asks what an entry without dependencies calls.
@@ -161,8 +160,7 @@ class Gaps:
     technologies: tuple[Question, ...] = ()
 
 
-@dataclass(slots=True)
-class _MissedField:
+class _MissedField(Struct):
     """One missed field of one kind of component, at the component that matters most."""
 
     path: Path

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.questions.wording import question_at, route_pattern, target_at
 from archlint.knowledge.questions import FieldQuestion, field_questions

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.memo import once
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.analysis.ownership import is_for_all_teams
 from archlint.analysis.requests.links import links_from
 from archlint.analysis.technology import keeps_objects, runs
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.questions.shown_consumers import shown_consumer
 from archlint.engine.questions.wording import question_at
@@ -23,8 +25,7 @@ lazy from archlint.engine.findings.results import Question
 lazy from archlint.engine.live.joining import JoinedManifest
 
 
-@dataclass(frozen=True, slots=True)
-class Role:
+class Role(Struct, frozen=True):
     """A way to use a component. A service declares it by adding the `entry` to its `links`.
 
     If no service has the role, the answer goes in the component's own `field`. `otherwise` introduces that line,
@@ -72,8 +73,7 @@ WRITER = Role(
 ROLES = (CONSUMER, PUBLISHER, WRITER)
 
 
-@dataclass(frozen=True, slots=True)
-class MissingUser:
+class MissingUser(Struct, frozen=True):
     """A role that nothing is declared to have for a component. `shown` has it according to the deployment files."""
 
     component: Component

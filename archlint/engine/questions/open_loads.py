@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.memo import once
-from archlint.common.records import replace
 from archlint.engine.questions.specific import direct_senders
 from archlint.knowledge.questions import FieldQuestion, field_questions
 from archlint.plugin import Check, show

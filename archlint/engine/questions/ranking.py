@@ -9,8 +9,9 @@ from functools import cache, cached_property
 from itertools import chain, filterfalse, groupby, zip_longest
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import listed
-from archlint.common.records import replace
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Question
 from archlint.engine.running.trial_budget import FOR_QUESTIONS, TrialBudget

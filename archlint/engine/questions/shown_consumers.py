@@ -6,8 +6,9 @@ import re
 from collections.abc import Iterator, Sequence
 from functools import cache, lru_cache
 
+from msgspec import Struct
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.words import word_set
 from archlint.production.identity import KUBERNETES
@@ -21,8 +22,7 @@ _Setting = tuple[str, str]
 """The name and value of a variable, an option or a trigger's key."""
 
 
-@dataclass(frozen=True, slots=True)
-class ShownConsumer:
+class ShownConsumer(Struct, frozen=True):
     """What consumes a topic according to the files. `service` is None unless it is a service of this system."""
 
     service: Service | None

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from archlint.analysis.technology import catalogue_of, states_technology
-from archlint.common.records import replace
 from archlint.engine.questions.wording import question_at
 from archlint.knowledge.questions import FieldQuestion
 from archlint.knowledge.words import word_set

@@ -9,11 +9,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property, partial
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.duplicates.harm import harm_of_call
 from archlint.analysis.duplicates.second_runs import runner_of
 from archlint.analysis.load.key_names import parts_of
 from archlint.analysis.memo import remembering
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Question, ReportedFinding
 from archlint.engine.questions.answered import is_out_of_reach
@@ -40,8 +42,7 @@ lazy from archlint.engine.questions.thresholds import thresholds_in
 lazy from archlint.engine.running.outcomes import Outcomes, Raised
 
 
-@dataclass(frozen=True, slots=True)
-class AnswerPlace:
+class AnswerPlace(Struct, frozen=True):
     """Where a field can be set: its route, its component's name, and what its finding is about."""
 
     route: str
@@ -49,8 +50,7 @@ class AnswerPlace:
     subject: Path
 
 
-@dataclass(frozen=True, slots=True)
-class ConfirmedQuestion:
+class ConfirmedQuestion(Struct, frozen=True):
     """A question whose ordinary answer gives a new finding.
 
     `places` are all places at which the answer gives an equally bad finding, the question's place first.

@@ -5,7 +5,8 @@ from __future__ import annotations
 import inspect
 import re
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.manifest_errors import ManifestError
 from archlint.plugin import Check
 
@@ -15,8 +16,7 @@ EXAMPLES = ("Risky", "Safe")
 _HEADING = re.compile(r"^(What it finds|Why it matters|At 3 AM|How to fix|When it is wrong|Sources|Risky|Safe):")
 
 
-@dataclass(frozen=True, slots=True)
-class Page:
+class Page(Struct, frozen=True):
     """The documentation of one check: a summary, sections by heading, and two example manifests."""
 
     summary: str

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import Fault
 from archlint.engine.registry.schema_problems import JsonSchemaValidator
 from archlint.manifest.loading import Loaded, without_secrets

@@ -15,7 +15,8 @@ from types import ModuleType
 from typing import Any
 lazy from importlib.util import find_spec
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.version import BUILT_IN, PLUGIN_API
 
 GROUP = "archlint.checks"
@@ -26,8 +27,7 @@ _REFERENCE = r"(?P<module>[\w.]+)\s*(?::\s*(?P<attribute>[\w.]+)\s*)?(?:\[.*\]\s
 """`module:attribute [extras]`, as the specification of entry points has it; extras are obsolete."""
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class EntryPoint:
+class EntryPoint(Struct, frozen=True, order=True):
     """One line of a distribution's entry_points.txt; `value` is `module` or `module:attribute`."""
 
     distribution: str

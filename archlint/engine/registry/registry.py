@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import partial
 
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.common.phrases import closest_name
-from archlint.common.records import dataclass, field, replace
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES, MANIFEST_ERRORS, ManifestError
 from archlint.engine.findings.results import Fault, Rule
@@ -16,8 +18,7 @@ from archlint.system.extension import Extension
 from archlint.version import BUILT_IN
 
 
-@dataclass(frozen=True, slots=True)
-class Registry:
+class Registry(Struct, frozen=True):
     """The available checks, sorted by code, and the plugins that failed to load.
 
     `extensions` are the `x-` blocks that plugins have a schema for, sorted by name. `owners` gives the plugin for

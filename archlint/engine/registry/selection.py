@@ -8,7 +8,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.files.errors import UsageError
 from archlint.plugin import Check
@@ -24,8 +25,7 @@ _CORE_WEIGHT = 3
 """That of a category such as `LIM`, so `ignore` wins whichever of the two it names."""
 
 
-@dataclass(frozen=True, slots=True)
-class Layer:
+class Layer(Struct, frozen=True):
     """The selectors of one source. If `select` is not None, it replaces what lower layers selected."""
 
     select: tuple[str, ...] | None = None

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.notes import SETUP, Note
 from archlint.common.phrases import listed
-from archlint.common.records import replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import FindingRemark, Report, ReportedFinding, with_remarks
 from archlint.engine.registry.selection import ALL, CORE, best_selector_weight, selector_weight

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import lru_cache
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.places import concrete_path
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative
 from archlint.engine.reporting.precautions import precautions_of

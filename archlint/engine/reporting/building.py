@@ -8,7 +8,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from typing import overload
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.engine.findings.fingerprint import ADDRESS_VERSION, fingerprint, fingerprints
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.places import Located, concrete_path, locate, place_of_field, route_of
@@ -57,8 +59,7 @@ READABLE_DEPTH = 12
 """How many parts of a route a report shows. No field of the language is nested deeper."""
 
 
-@dataclass(frozen=True, slots=True)
-class RunInput:
+class RunInput(Struct, frozen=True):
     """The input of a run: the files, their systems, the selected checks and the assumptions."""
 
     files: list[Loaded]

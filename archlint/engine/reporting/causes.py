@@ -10,8 +10,9 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import abridged
-from archlint.common.records import replace
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Cause, FindingRemark, RelatedPlace, ReportedFinding, Summary
 from archlint.manifest.field_paths import field_of, item_of, item_route, route_below

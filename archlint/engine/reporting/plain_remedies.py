@@ -14,7 +14,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.fix import Alternative, FieldEdit, Fix
 from archlint.plugin import Caller, Clear, Consume, Element, Finding, Service, quantity, stated
 

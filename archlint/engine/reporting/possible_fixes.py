@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.operations.settable import can_be_set
 from archlint.analysis.technology import known_technology
-from archlint.common.records import replace
 from archlint.fix import Alternative, FieldEdit, Fix, capitalised
 from archlint.system.elements import Element, stated
 lazy from archlint.engine.running.outcomes import Outcomes, Raised

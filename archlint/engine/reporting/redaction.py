@@ -9,7 +9,8 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import cache, partial
 from itertools import chain
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import ReportedAlternative, ReportedFinding

@@ -8,9 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from math import isclose
 
+from msgspec.structs import replace
+
 from archlint.analysis.limits.configured_fields import numeric_settings
 from archlint.analysis.no_effect.written import is_handwritten
-from archlint.common.records import replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding
 from archlint.manifest.field_paths import key_route

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from functools import cache
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.plugin import INFO, Trait
 lazy from archlint.engine.configuration.settings import SettingsOf
 lazy from archlint.engine.running.outcomes import Outcomes, Raised

@@ -7,7 +7,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import make_dataclass
 from typing import Any
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.registry.field_types import ITEM, Plans, unit_of
 from archlint.engine.rule_files.expressions import Expression, RuleFailed, StatedAbsent
 from archlint.engine.rule_files.schema import SECTION_KEYS
@@ -15,8 +16,7 @@ from archlint.engine.rule_files.values import Environment
 from archlint.plugin import Check, Element, Evidence, Finding, NotApplicable, Options, Severity, Unknown, show
 
 
-@dataclass(frozen=True, slots=True)
-class Template:
+class Template(Struct, frozen=True):
     """The message of a rule: texts, and between them the expressions whose values it shows."""
 
     parts: tuple[str | Expression, ...]

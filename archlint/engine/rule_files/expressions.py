@@ -10,8 +10,9 @@ from contextlib import suppress
 from types import ModuleType
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.common.phrases import did_you_mean
-from archlint.common.records import dataclass
 from archlint.engine.registry.field_types import ITEM, Plans, unknown_field
 from archlint.engine.rule_files.chains import Chain, Token, chains_of, tokenize, with_pulse
 from archlint.engine.rule_files.values import Environment
@@ -53,8 +54,7 @@ class RuleFailed(Exception):  # noqa: N818 - the word for it
     """An expression cannot be evaluated at an element, because the expression itself is wrong."""
 
 
-@dataclass(slots=True)
-class Expression:
+class Expression(Struct):
     """A compiled CEL expression that is valid as far as can be told without an element."""
 
     source: str

@@ -6,8 +6,9 @@ import keyword
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.common.phrases import did_you_mean
-from archlint.common.records import dataclass
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.engine.registry.field_types import ITEM, Plans, names, step, variables
 from archlint.engine.registry.plugins import EntryPoint
@@ -30,8 +31,7 @@ lazy from archlint.plugin import Check
 _NO_RULES = "a rule file must be a mapping with a `rules` list"
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class _Mistake:
+class _Mistake(Struct, frozen=True, order=True):
     place: Place
     message: str
 

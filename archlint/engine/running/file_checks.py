@@ -9,7 +9,9 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 lazy from traceback import walk_tb
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.engine.registry.registry import is_built_in
 from archlint.engine.running.deferral import load_check
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, IN_FILES
@@ -54,8 +56,7 @@ class FilePlace(FileSubject):
         self.ordinal = ordinal
 
 
-@dataclass(frozen=True, slots=True)
-class FileSubjects:
+class FileSubjects(Struct, frozen=True):
     """The subjects of one system's file checks, by the annotation of a check's first parameter."""
 
     system: System

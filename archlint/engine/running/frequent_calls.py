@@ -5,12 +5,13 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 
+from msgspec.structs import replace
+
 from archlint.analysis.load.rates.known_load import KnownLoad
 from archlint.analysis.load.rates.messages import may_be_for_batch, messages_in_batch
 from archlint.analysis.load.rates.pace import calls_per_request
 from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.engine.running.outcomes import Raised
 from archlint.engine.running.readings import with_assumption
 from archlint.fix import Fix, Remedy, as_fix, implied_edit, in_lower_case, manual_step, quoted_edit

@@ -11,9 +11,10 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from functools import cache
 
+from msgspec import Struct
+
 from archlint.analysis.machines import has_nodes
 from archlint.analysis.technology import has_terraform_lock_key
-from archlint.common.records import dataclass
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import MissingFields
 from archlint.engine.findings.scope import Unevaluated
@@ -46,8 +47,7 @@ Field = tuple[Element, str]
 """An element, and a field of it that is not set."""
 
 
-@dataclass(frozen=True, slots=True)
-class _Need:
+class _Need(Struct, frozen=True):
     """A field that a check needs, of any element in `section` or any item of a `kind`. If both are empty, any fits."""
 
     section: str

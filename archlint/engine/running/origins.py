@@ -12,9 +12,10 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, cached_property
 
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.graph import postorder
 from archlint.common.phrases import listed
-from archlint.common.records import replace
 from archlint.engine.findings.places import concrete_path, route_of
 from archlint.engine.registry.registry import is_built_in
 from archlint.engine.running.outcomes import Outcomes, Raised

@@ -8,7 +8,9 @@ from functools import cache
 from itertools import chain
 from operator import attrgetter
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Fault
 from archlint.plugin import Check, Element, Finding, Severity
@@ -17,8 +19,7 @@ lazy from archlint.system.elements import Path, System
 system_of = attrgetter("system")
 
 
-@dataclass(frozen=True, slots=True)
-class Raised:
+class Raised(Struct, frozen=True):
     """A finding, the check that raised it, and the subject that it visited (`finding.at` may be another element).
 
     `unproven` holds the fields that a strict run missed. `reach` and `dependants` say how much depends on the place
@@ -56,8 +57,7 @@ class Raised:
         return self.check.severity if self.finding.severity is None else self.finding.severity
 
 
-@dataclass(slots=True)
-class Outcomes:
+class Outcomes(Struct):
     """The results of checks: findings, faults, and the subjects that could not be evaluated.
 
     `unknown` has these subjects by code and missing fields. `subsumed` are findings that others replace

@@ -11,10 +11,11 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Hashable, Iterator, Set
 
+from msgspec.structs import replace
+
 from archlint.analysis.load.rates.demand import RATE_LIMIT, DemandedLoad, HiddenLoad, LoadProtections, has_partitions
 from archlint.analysis.load.rates.known_load import KnownLoad, assumed_load, calls_with_two_rates, partly_known
 from archlint.common.phrases import upper_first
-from archlint.common.records import replace
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import (
     added_by_reading,

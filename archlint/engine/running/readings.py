@@ -16,8 +16,9 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Hashable, Sequence
 
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.common.records import replace
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.subsumption import place_of
 from archlint.engine.running.worse import Effect, Size, is_worse

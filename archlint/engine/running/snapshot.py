@@ -10,7 +10,8 @@ import operator
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.manifest.fast_path.specs import Spec
 from archlint.manifest.manifest import Manifest
 from archlint.manifest.text.reader import Document
@@ -28,8 +29,7 @@ _LAZY = frozenset({"ordinals"})
 """Attributes that are filled on first use."""
 
 
-@dataclass(frozen=True, slots=True)
-class _SavedContainer:
+class _SavedContainer(Struct, frozen=True):
     """A container, and a copy of its contents. The contents of an object are its attributes."""
 
     container: Any

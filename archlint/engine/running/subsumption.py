@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.system.elements import Element, Path, System
 

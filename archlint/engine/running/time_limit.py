@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 lazy import ctypes
 lazy import threading
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 if TYPE_CHECKING:
     import signal
@@ -47,8 +47,7 @@ def has_timed_out() -> bool:
     return get_ident() in _timed_out_threads
 
 
-@dataclass(frozen=True, slots=True)
-class _SavedTimer:
+class _SavedTimer(Struct, frozen=True):
     """The earlier state of a timer and its signal handler. A timer that other code had set counts on meanwhile."""
 
     timer: int

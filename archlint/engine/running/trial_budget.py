@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 # How many components the trials of one run may check in total.
 FOR_FIXES = 1_000  # 25 trials of a small system, 5 of 200 components
@@ -17,8 +17,7 @@ MIN_TRIAL_COST = 40
 """A trial of a small system takes about as long as a trial of this many components."""
 
 
-@dataclass(slots=True)
-class TrialBudget:
+class TrialBudget(Struct):
     """How many components trials may still check. Each trial costs at least `least_cost`."""
 
     left: int

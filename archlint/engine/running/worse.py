@@ -10,7 +10,8 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from typing import NamedTuple
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 lazy from archlint.engine.findings.results import ReportedFinding
 lazy from archlint.plugin import Severity
 
@@ -51,8 +52,7 @@ def has_worsened(exposure: float | None, before: float | None, tolerance: float 
     return exposure is not None and before is not None and exposure > tolerance * before
 
 
-@dataclass(frozen=True, slots=True)
-class Effect[Finding]:
+class Effect[Finding](Struct, frozen=True):
     """What a change does to the findings. `before` is a function, because a change with no finding needs no run."""
 
     after: Sequence[Finding]

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.suppression.raised_severities import SEVERITIES, as_measured_by, is_raised_by_release
 from archlint.engine.suppression.worsened_findings import AcceptedLevel
@@ -19,8 +21,7 @@ Identity = tuple[str, str, str, str]
 """A fingerprint, a project, a production and a file. Two places may have a finding with the same fingerprint."""
 
 
-@dataclass(frozen=True, slots=True)
-class Entry:
+class Entry(Struct, frozen=True):
     """One accepted finding. `route` is for readers: it may hold an index, which the fingerprint does not.
 
     `project` and `file` are paths from the root of the repository. An entry of an earlier release has neither.
@@ -72,8 +73,7 @@ class Entry:
         return (self.project, self.production, self.system, self.code, self.route, self.fingerprint, self.file)
 
 
-@dataclass(frozen=True, slots=True)
-class Baseline:
+class Baseline(Struct, frozen=True):
     """The entries of a baseline file. With `manifests`, it accepts only findings of their systems."""
 
     entries: Mapping[Identity, Entry] = field(default_factory=dict)

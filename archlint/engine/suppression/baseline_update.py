@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.suppression.baseline import Baseline, Entry, baseline_of, round_exposure
@@ -14,8 +16,7 @@ from archlint.engine.suppression.stale_entries import Absences, Search, Unchecke
 from archlint.engine.suppression.worsened_findings import AcceptedLevel
 
 
-@dataclass(frozen=True, slots=True)
-class BaselineComparison:
+class BaselineComparison(Struct, frozen=True):
     """The differences between a baseline and the findings of a run.
 
     `missing` are findings without an entry. `outgrown` are findings that are worse than their entry. `stale` are
@@ -45,8 +46,7 @@ class BaselineComparison:
         return not (self.missing or self.outgrown or self.stale or self.errors)
 
 
-@dataclass(frozen=True, slots=True)
-class Update:
+class Update(Struct, frozen=True):
     """A baseline after `write` or `prune`, and how many of its entries are new or changed."""
 
     baseline: Baseline

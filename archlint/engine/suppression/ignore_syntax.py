@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.needed_ignores import THIS_EDIT
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.suppression.targets import shortened
@@ -21,8 +22,7 @@ _END_OF_COMMENT = re.compile(r"\*/(?: -)?(?:\}\})?\Z")
 _COMMENT_MARKS = ("#", "//", "/*", "{{/*", "{{- /*")
 
 
-@dataclass(frozen=True, slots=True)
-class ParsedIgnore:
+class ParsedIgnore(Struct, frozen=True):
     """The names and the reason in an ignore comment, or what is wrong with it. The reason may hold credentials."""
 
     names: tuple[str, ...] = ()
@@ -32,8 +32,7 @@ class ParsedIgnore:
     """Whether it says `this edit:`, which isn't part of the reason."""
 
 
-@dataclass(frozen=True, slots=True)
-class WrittenIgnore:
+class WrittenIgnore(Struct, frozen=True):
     """An ignore comment in any file. `text` is the rest of its `line`. It acts on the line `acts_on`."""
 
     text: str

@@ -10,7 +10,8 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, UNKNOWN_REFERENCE
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import EvidenceRow, IgnoreUse, Report, ReportedFinding, Suppressed
@@ -44,8 +45,7 @@ _SKIPPED_LINES = re.compile(rf"(?:{_BLANK_OR_COMMENT.pattern}(?:\r\n|\r|\n))+")
 """Lines that are blank, or comments."""
 
 
-@dataclass(slots=True)
-class _IgnoredName:
+class _IgnoredName(Struct):
     """One name in an ignore, whether it counts, and whether it has matched a finding."""
 
     ignore: Ignore
@@ -56,8 +56,7 @@ class _IgnoredName:
     used: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class CommentedText:
+class CommentedText(Struct, frozen=True):
     """A text of a system with its archlint comments. `path_on` returns the path of the field on a line."""
 
     system: System

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import Report
 from archlint.engine.reporting.building import RunInput, add_outcomes, build_report
 from archlint.engine.running.outcomes import Outcomes

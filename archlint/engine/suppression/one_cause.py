@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.priority import loses_stored_data, store_of
 from archlint.engine.findings.results import Cause, ReportedFinding
 from archlint.engine.reporting.causes import is_cause_of_target, is_source_line_cause, shared_value

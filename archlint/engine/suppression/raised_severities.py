@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import ReportedFinding
 from archlint.plugin import INFO, NOMINAL_EXPOSURE, WARNING, Rise, Severity
 

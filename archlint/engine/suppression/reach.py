@@ -5,15 +5,15 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.sites import Site
 from archlint.files.boundary import contains
 from archlint.files.paths import relative_path
 lazy from archlint.importers.selection.environments import PRODUCTION, is_same_production, production_of, read_path
 
 
-@dataclass(frozen=True, slots=True)
-class SuppressionScope:
+class SuppressionScope(Struct, frozen=True):
     """Where an ignore, a waiver or an entry of a baseline applies. Paths start at the current folder.
 
     Without a `project` it applies to each project, and without `productions` to each production. The name "" is that

@@ -8,7 +8,8 @@ from functools import cache, cached_property
 from pathlib import Path
 from typing import Literal
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.fingerprint import COMPONENT, route_steps
 from archlint.engine.findings.results import Report
 from archlint.engine.findings.scope import includes_folder
@@ -27,8 +28,7 @@ UncheckedPart = Literal["project", "production", "file", "check"]
 """The part of an entry's scope that a run did not check."""
 
 
-@dataclass(frozen=True, slots=True)
-class Search:
+class Search(Struct, frozen=True):
     """How a run has looked for findings. `roots` are the paths that it searched."""
 
     roots: tuple[str, ...] = ()

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.between_systems import may_affect_other_systems
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
@@ -23,8 +24,7 @@ _DOCUMENTED_LIMITS = ("hard", "quota", "recommended")
 _MAX_TEXT_LENGTH = 60
 
 
-@dataclass(frozen=True, slots=True)
-class Target:
+class Target(Struct, frozen=True):
     """What an ignore or a waiver names: a check by `code`, one `rule` of that check, or a `limit`.
 
     A limit is `technology/id`, or an id of any technology.

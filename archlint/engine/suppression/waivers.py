@@ -11,7 +11,8 @@ import datetime
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
@@ -27,8 +28,7 @@ from archlint.system.elements import System
 from archlint.system.suppressions import Mistake, Waiver
 
 
-@dataclass(frozen=True, slots=True)
-class _WaiverScope:
+class _WaiverScope(Struct, frozen=True):
     """The check and the route that a waiver names, and whether it counts. An empty route means the whole manifest."""
 
     waiver: Waiver

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.results import EvidenceRow, ReportedFinding
 from archlint.engine.running.worse import Size, has_worsened, is_worse
 from archlint.plugin import Severity, Trait
@@ -14,8 +15,7 @@ LIMIT_STAGES: Mapping[LimitKind | None, int] = {"future": 0, "near": 1, "quota":
 """The stages of one limit: growth will reach it (0), it is near (1), it is exceeded (2)."""
 
 
-@dataclass(frozen=True, slots=True)
-class AcceptedLevel:
+class AcceptedLevel(Struct, frozen=True):
     """How bad a finding was when it was accepted."""
 
     severity: Severity

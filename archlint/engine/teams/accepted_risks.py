@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.between_systems import owner_of, subject_of
 from archlint.engine.findings.other_systems import ACCEPTED, AcceptedRisk
 from archlint.engine.findings.results import FindingRemark, Report, ReportedFinding, Suppressed, with_remarks

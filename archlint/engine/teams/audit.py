@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.between_systems import link_towards, subject_of
 from archlint.engine.findings.places import place_of_field

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Container, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import as_sentence, listed, listed_names
-from archlint.common.records import replace
 from archlint.engine.findings.between_systems import (
     flows_through,
     full_name,

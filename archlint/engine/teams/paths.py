@@ -7,7 +7,8 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.configuration.search import Configurations
 from archlint.engine.findings.other_systems import UnreadSystem
 from archlint.engine.request import Request
@@ -21,8 +22,7 @@ _KEY = "others"
 _NAME_IT = "rename it to NAME.archlint.yaml, or pass it with `--others`"
 
 
-@dataclass(frozen=True, slots=True)
-class OtherPath:
+class OtherPath(Struct, frozen=True):
     """An absolute path with other teams' systems. `named_in` is the folder of its configuration, or the current one."""
 
     path: str

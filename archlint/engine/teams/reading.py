@@ -7,7 +7,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import accumulate
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystem, OtherSystems, UnreadSystem
 from archlint.engine.linting import load_catalogue
 from archlint.engine.registry.registry import Registry

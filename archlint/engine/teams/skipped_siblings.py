@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.notes import Note
-from archlint.common.records import replace
 from archlint.engine.findings.other_systems import UnreadSystem
 from archlint.engine.teams.links import DescribedSystem, first_of_each_name
 from archlint.engine.texts import find_manifests

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import counted
-from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.results import LIVE_MANIFEST, FileVerdict, Question, Report, ReportedFinding
 from archlint.gate.asking.touched import production_edits

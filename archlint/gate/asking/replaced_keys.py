@@ -5,7 +5,8 @@ from __future__ import annotations
 import datetime
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.questions.wording import question_at, route_pattern
 from archlint.gate.diff.declared_values import with_other_key

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.places import route_of
 from archlint.engine.linting import answer_trials

@@ -7,8 +7,9 @@ from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from functools import cached_property, partial
 from itertools import islice
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import common_prefix_length
-from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.findings.listed_edits import WrittenEdit
 from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedFinding

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Container, Sequence
 from functools import cached_property
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.listed_edits import ListedEdit, WrittenEdit, WrittenKind
 from archlint.gate.diff.effects import is_fact
 from archlint.gate.diff.fields import ChangedField, texts_in

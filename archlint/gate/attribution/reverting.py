@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from functools import cache, partial
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.between_systems import ways_towards
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.places import route_of

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedAlternative, ReportedFinding
 from archlint.manifest.field_paths import field_of
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import cache, cached_property
 
+from msgspec import Struct
+
 from archlint.analysis.requests.flow_reach import FlowReach, WriteReach
 from archlint.analysis.requests.units import units_of
 from archlint.analysis.technology import behaves
-from archlint.common.records import dataclass
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.priority import exceeds_a_limit, is_single_point, loses_data
 from archlint.engine.trials import analyses_without_values
@@ -21,8 +22,7 @@ lazy from archlint.engine.running.origins import Origins
 lazy from archlint.gate.blast_radius.outages import ReportedOutage, flows_with_own_hits
 
 
-@dataclass(frozen=True, slots=True)
-class FlowImpact:
+class FlowImpact(Struct, frozen=True):
     """One way in which a finding affects flows. `harmed` and `reached` are bit masks over `Units.origins`.
 
     A flow is newly affected if it is `harmed` now, and was not `reached` in the base commit. Of these, only the flows

@@ -6,8 +6,9 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 
+from msgspec import Struct
+
 from archlint.analysis.requests.slo_scope import is_best_effort
-from archlint.common.records import dataclass
 from archlint.plugin import Trait
 lazy from archlint.engine.findings.results import ReportedFinding
 lazy from archlint.gate.blast_radius.added_writes import added_writes
@@ -18,8 +19,7 @@ FlowName = tuple[str, str]
 """The names of a system and of one of its flows."""
 
 
-@dataclass(frozen=True, slots=True)
-class Affected:
+class Affected(Struct, frozen=True):
     """A flow that a finding newly reaches, or the target of a harmful write that it newly duplicates."""
 
     name: str

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import cached_property
 
+from msgspec.structs import replace
+
 from archlint.analysis.availability.cuts import Hit, SinglePoint, is_followed_with_others, is_major
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.downtime import Budget
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.requests.objectives import BEYOND_ONE_PROVIDER
 from archlint.analysis.requests.slo_scope import SloScope
-from archlint.common.records import replace
 from archlint.plugin import Trait
 from archlint.system.elements import Component, External, Flow, Topic, stated
 lazy from archlint.analysis.analyses import Analyses

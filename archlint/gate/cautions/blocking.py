@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.gate.cautions.listing import precautions_for
 from archlint.gate.diff.fields import rollback_of
 from archlint.plugin import Trait

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import with_full_stop
-from archlint.common.records import replace
 from archlint.engine.findings.priority import LOSS_OF_DATA
 from archlint.engine.findings.results import Caution, Report, ReportedFinding
 from archlint.fix import Harm, Precaution

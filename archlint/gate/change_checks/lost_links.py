@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.fingerprint import COMPONENT, fingerprint, route_steps
 from archlint.engine.findings.places import route_of
 from archlint.gate.change_checks.runs import ChangeCheckRun, line_origin, run_change_checks

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import common_prefix_length
-from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import fingerprint, route_steps
 from archlint.engine.findings.priority import loses_stored_data
 from archlint.engine.findings.results import Edit, ReportedFinding

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.priority import LOSS_OF_DATA, loses_stored_data, store_of
 from archlint.gate.deciding.fixed_findings import FixedFindings

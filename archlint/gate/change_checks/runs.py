@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.reporting.building import add_outcomes, report_file_finding
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.system_checks import empty_system, run_file_checks

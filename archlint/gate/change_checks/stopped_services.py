@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from msgspec.structs import replace
+
 from archlint.analysis.requests.covers import runs_nothing
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.common.phrases import listed
-from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import COMPONENT, fingerprint
 from archlint.engine.findings.places import route_of
 from archlint.engine.live.links.deployed_backends import guessed_flows

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterator, Sequence
 
+from msgspec.structs import replace
+
 from archlint.analysis.technology import technology_of
-from archlint.common.records import replace
 from archlint.engine.findings.code_notes import CodeNote, CodeNoteKind
 from archlint.engine.findings.fingerprint import fingerprint
 from archlint.engine.findings.results import FindingRemark, ReportedFinding, with_remarks

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.gate.code.implied import ImpliedValues, implied_by
 from archlint.gate.code.values import field_in_head, fields_citing, has_same_value
 from archlint.manifest.origins import place_of_origin
@@ -24,8 +26,7 @@ lazy from archlint.source_code.citations.touched import EditedCitation
 _PLACEHOLDER = "FILE:LINE"
 
 
-@dataclass(frozen=True, slots=True)
-class EditedCitedValue:
+class EditedCitedValue(Struct, frozen=True):
     """A `field` of the head revision whose cited code is edited. `origin_line` would confirm it.
 
     `confirmation` is the new citation with which the author has done so. `is_updated` means that the value changes
@@ -41,8 +42,7 @@ class EditedCitedValue:
     why_watched: str
 
 
-@dataclass(frozen=True, slots=True)
-class NewPlace:
+class NewPlace(Struct, frozen=True):
     """A `span` of code that replaces the base citation `value`, or is appended to it if `is_added`.
 
     If `span` is None, the user gets a placeholder to fill in.

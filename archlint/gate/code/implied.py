@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.gate.diff.effects import worst_value
 from archlint.gate.diff.owners import owner_of
 from archlint.gate.diff.secrets import secret_lines
@@ -22,8 +24,7 @@ lazy from archlint.source_code.citations.touched import CodeVerdict, EditedCitat
 _CALLING = ("calls", "publishes")
 
 
-@dataclass(frozen=True, slots=True)
-class ImpliedValues:
+class ImpliedValues(Struct, frozen=True):
     """The `rewrites` that would make the manifest match an edit. `numbers` are empty if they may be a secret."""
 
     edit: CodeEdit

@@ -5,8 +5,9 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Container, Iterator, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import listed
-from archlint.common.records import replace
 from archlint.engine.findings.code_notes import CodeNote, CodeNoteKind
 from archlint.engine.findings.results import FileVerdict
 from archlint.files.git import FETCH_ALL

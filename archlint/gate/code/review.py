@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.code_notes import CodeNote, merged_notes
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
 from archlint.gate.change_checks.runs import ChangeCheckRun
@@ -26,8 +27,7 @@ lazy from archlint.gate.deciding.new_findings import NewFindings
 _Result = ChangeCheckRun | CodeNote | FileVerdict
 
 
-@dataclass(frozen=True, slots=True)
-class CodeReview:
+class CodeReview(Struct, frozen=True):
     """The findings, notes and unchecked files of a change's code."""
 
     runs: tuple[ChangeCheckRun, ...]

@@ -5,7 +5,9 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.engine.configuration.search import Configuration
 from archlint.engine.configuration.settings import Settings, SettingsFinder
 from archlint.engine.registration import load_registry
@@ -22,8 +24,7 @@ _FAILING = {"info": (INFO, WARNING, ERROR), "warning": (WARNING, ERROR), "error"
 _OTHER_OPTIONS = "modifies the options of {}"
 
 
-@dataclass(frozen=True, slots=True)
-class RelaxedCheck:
+class RelaxedCheck(Struct, frozen=True):
     """One way in which later changes are checked less. `action` continues "This change", with {} for the checks.
 
     `check` is None if the action says all. `selector` names the check, or one of its rules. Without `is_listed`,

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from functools import cache, cached_property
 
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.common.phrases import listed
-from archlint.common.records import replace
 from archlint.engine.findings.results import FindingRemark, ReportedFinding, with_first_remarks, with_remarks
 from archlint.engine.running.worse import has_worsened
 from archlint.gate.diff.declared_values import as_base_rewrites, newly_declared_links, newly_declared_values

@@ -6,7 +6,8 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.listed_edits import EditGroup, WrittenEdit
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.priority import by_urgency, is_data_loss, is_single_point
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed

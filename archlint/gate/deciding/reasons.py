@@ -15,8 +15,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from msgspec import Struct
+
 from archlint.analysis.requests.covers import runs_nothing
-from archlint.common.records import dataclass
 from archlint.engine.findings.between_systems import subject_of, target_in_other_system
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice, is_single_point
@@ -45,8 +46,7 @@ RAISES_STAKES = "it only has more at stake, which doesn't block for this risk"
 REACHES_MORE_FLOWS = "it only reaches more flows, which doesn't block for this risk"
 
 
-@dataclass(frozen=True, slots=True)
-class NotNewReason:
+class NotNewReason(Struct, frozen=True):
     """One reason why a finding is not new. `sentence` is what reports say."""
 
     sentence: str

@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Container, Iterator
 from typing import NamedTuple
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct
+
+from archlint.common.records import compare_without
 from archlint.gate.diff.key_edits import edits_in, lines_of, steps_of
 from archlint.gate.diff.line_values import HEADING, ComputedValue, assignments_on, edits_on_lines
 from archlint.gate.diff.lines import NUMBER_OR_BOOLEAN, ChangedFile
@@ -17,8 +19,8 @@ _MAX_HUNK_LINES = 40
 _DEFAULTS = ("default", "Default")
 
 
-@dataclass(frozen=True, slots=True)
-class ChangedValue:
+@compare_without("source")
+class ChangedValue(Struct, frozen=True):
     """A key whose value differs. `line` is in the head file. A revision that does not have the key has None."""
 
     line: int
@@ -26,7 +28,7 @@ class ChangedValue:
     base: str | None
     head: str | None
     is_secret: bool = False
-    source: ValueEdit | None = field(default=None, compare=False)
+    source: ValueEdit | None = None
     """The edit in the file's tree of values, which has the full path."""
 
 

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import cache, cached_property
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.gate.diff.classification import EditClassifier, is_brought_by_technology, is_measurement
 from archlint.gate.diff.effects import EditEffect
@@ -25,8 +26,7 @@ _CALLER_SPECIFIC_KEYS = frozenset({"in", "share", "per_request", "pool"})
 """These fields of a link depend on the other work of its source, so they do not move with it."""
 
 
-@dataclass(frozen=True, slots=True)
-class ClassifiedEdit:
+class ClassifiedEdit(Struct, frozen=True):
     """A change of one system with its effect. `is_declared` means that a manifest makes it, and no deployment file.
 
     If the old value is that of another component or link, `former_owner` names it. `is_only_named` means that the owner

@@ -8,7 +8,8 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
 from posixpath import basename
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.files.discovery import shown_path
 from archlint.files.inventory import Contents, Entry
 lazy from archlint.engine.findings.results import Edit

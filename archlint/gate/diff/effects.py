@@ -6,7 +6,8 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Any, NamedTuple
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.gate.diff.fields import SETTINGS, ChangedField
 from archlint.gate.diff.owners import owner_of
 from archlint.gate.snapshots.values import FieldValue, as_text, element_at
@@ -37,8 +38,7 @@ class _EffectRow(NamedTuple):
     worst: str
 
 
-@dataclass(frozen=True, slots=True)
-class EditEffect:
+class EditEffect(Struct, frozen=True):
     """What an edit means. `name` is that of its row: the safeguard, the cut, or what is relaxed.
 
     For a deleted safeguard, `worst` has the worst-case values to check instead, by their keys below the field.

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.fingerprint import Route
 from archlint.gate.matching.elements import NAMESPACES, TOPICS, ElementId
 from archlint.gate.snapshots.rewriting import NEW_ITEM, FieldLocation, Rewrite
@@ -27,8 +28,7 @@ _COLLECTIONS = frozenset({*EDGE_KEYS, SETTINGS, "operations", "guards"})
 """If one of these comes or goes, each item in it is an edit of its own."""
 
 
-@dataclass(frozen=True, slots=True)
-class ChangedField:
+class ChangedField(Struct, frozen=True):
     """The base and head value at a route, which uses the head's names. A value that isn't set is None.
 
     The locations say where the value is or would be. They are None in a revision that lacks its system or broker.

@@ -7,7 +7,8 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import pairwise
 from pathlib import Path
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.listed_edits import EditKind, ListedEdit
 from archlint.files.discovery import repository_root
 from archlint.gate.diff.classified_edits import ClassifiedEdit, ClassifiedEdits

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from functools import partial
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.files.activity import Activity
 from archlint.files.discovery import Source

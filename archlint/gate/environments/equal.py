@@ -11,7 +11,8 @@ import os
 from collections.abc import Callable, Collection, Iterator
 from functools import cached_property
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.files.errors import UsageError
 from archlint.files.inventory import Contents, EnvironmentPair
 from archlint.files.log import debug

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from typing import Any
 
+from msgspec.structs import replace
+
 from archlint.common.name_words import words_of_name
 from archlint.common.notes import Note
 from archlint.common.phrases import listed_names
-from archlint.common.records import replace
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.listed_edits import ListedEdit
 from archlint.engine.findings.results import Report, ReportedFinding, Suppressed, UncheckedFinding

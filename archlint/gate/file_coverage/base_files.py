@@ -8,8 +8,9 @@ from collections.abc import Callable, Iterable, Iterator
 from glob import escape as escape_wildcards
 from pathlib import PurePath
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import first_few
-from archlint.common.records import replace
 from archlint.engine.exclude_advice import roles_advice
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.request import Imports

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.other_systems import UnreadSystem
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.teams.copies import why_invalid

@@ -10,7 +10,8 @@ import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.live.choice import configured_choice
 from archlint.engine.request import Request

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.results import THERE, Edit, FileVerdict, Report
 from archlint.files.revision import Revision
 from archlint.gate.context import GateContext
@@ -28,8 +29,7 @@ _KEYS_WITHOUT_VALUE = (HEADING, "name", "Name")
 """A name counts with the `value` next to it."""
 
 
-@dataclass(frozen=True, slots=True)
-class _DeletedValue:
+class _DeletedValue(Struct, frozen=True):
     """A key and its value on a line of the base revision."""
 
     file: str

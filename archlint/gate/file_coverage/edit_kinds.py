@@ -6,8 +6,9 @@ import re
 from collections.abc import Callable, Container, Iterator
 from decimal import Decimal
 
+from msgspec import Struct
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass
 from archlint.gate.diff.key_edits import steps_of, values_of
 from archlint.gate.diff.line_values import ComputedValue
 from archlint.gate.file_coverage.versions import (
@@ -41,8 +42,7 @@ _URL = re.compile(r"(?:https?://)?([^/]*+)(?:/[\w./-]*+)?")
 _INPUT = re.compile(r"(?:tostring\()?(?:var|local)\.[\w.-]+\)?")
 
 
-@dataclass(frozen=True, slots=True)
-class EditKinds:
+class EditKinds(Struct, frozen=True):
     """`is_selected` takes the key of a map of labels, and that of a label. `components` are names in the system."""
 
     is_selected: Callable[[str, str], bool]

@@ -10,8 +10,9 @@ import os
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 
+from msgspec import Struct
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass
 from archlint.engine.exclude_advice import roles_advice
 from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import FileVerdict
@@ -40,8 +41,7 @@ lazy from archlint.gate.result import EnvironmentResult
 lazy from archlint.production.value_edits import ValueEdit
 
 
-@dataclass(frozen=True, slots=True)
-class SkippedFiles:
+class SkippedFiles(Struct, frozen=True):
     """Gives verdicts on the changed files that a guess has skipped. `inventory` is that of the default environment."""
 
     context: GateContext[Revision]

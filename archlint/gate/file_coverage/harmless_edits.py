@@ -8,8 +8,9 @@ from collections.abc import Container, Iterator, Sequence
 from functools import cache, cached_property
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import listed
-from archlint.common.records import replace
 from archlint.engine.findings.results import FileVerdict
 from archlint.files.revision import Revision
 from archlint.gate.context import GateContext

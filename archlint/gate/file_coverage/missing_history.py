@@ -6,7 +6,8 @@ import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
 from archlint.files.discovery import shown_path
 from archlint.files.gitignore import Rules

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.exclude_advice import how_to_exclude_parts
 from archlint.engine.findings.needed_ignores import merge_ignores
 lazy from archlint.engine.findings.results import FileVerdict

@@ -5,10 +5,11 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 
+from msgspec.structs import replace
+
 from archlint.analysis.requests.slo_scope import uses_default_slo
 from archlint.common.notes import SETUP, Note
 from archlint.common.phrases import first_few
-from archlint.common.records import replace
 from archlint.engine.configuration.search import Configuration
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.reporting.building import system_name_in

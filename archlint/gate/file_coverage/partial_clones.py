@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 from collections.abc import Collection
 
+from msgspec.structs import replace
+
 from archlint.common.notes import Note
-from archlint.common.records import replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.reporting.causes import distinct_findings

@@ -5,7 +5,8 @@ from __future__ import annotations
 import os
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, UncheckedFinding
 from archlint.engine.running.subjects import CHANGE_SUBJECTS

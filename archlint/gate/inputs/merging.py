@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import listed
-from archlint.common.records import replace
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.scope import includes_folder
 from archlint.engine.suppression.marking import with_findings

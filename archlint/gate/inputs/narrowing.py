@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.suppression.marking import with_findings
 from archlint.files.discovery import shown_path

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Container, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import FindingRemark, Report, ReportedFinding, with_remarks
 from archlint.engine.reporting.causes import repeats_by_main_finding
 from archlint.engine.suppression.one_cause import AcceptedCauses

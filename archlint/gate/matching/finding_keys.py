@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.suppression.worsened_findings import LIMIT_STAGES, has_less_exposure
 from archlint.manifest.field_paths import item_route
@@ -21,8 +22,7 @@ lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
 _CONNECTIONS = ("connections", "max")
 
 
-@dataclass(frozen=True, slots=True)
-class FindingKey:
+class FindingKey(Struct, frozen=True):
     """What a finding is about, in the names of the head revision. `field` is only where the finding is placed.
 
     `is_of_domain` means that `key` names a zone, region or host. The finding is placed at its first component.

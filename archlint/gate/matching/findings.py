@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Sequence
 from functools import cache, cached_property, partial
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.fingerprint import replace_names, route_steps
 from archlint.engine.findings.priority import can_spread, has_known_harm
 from archlint.engine.findings.results import ReportedFinding

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.fingerprint import COMPONENT, Route
 from archlint.gate.matching.elements import ElementId, target_of
 from archlint.gate.matching.optional import is_optional
@@ -14,8 +15,7 @@ lazy from archlint.gate.matching.pairing import ElementPairing
 lazy from archlint.gate.snapshots.values import FieldValue
 
 
-@dataclass(frozen=True, slots=True)
-class ComparedLink:
+class ComparedLink(Struct, frozen=True):
     """A link in either revision, using the head's names. `key` names its list, such as `calls`."""
 
     source: ElementId

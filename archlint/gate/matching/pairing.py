@@ -8,7 +8,8 @@ from collections.abc import Iterator, Mapping
 from functools import cache, cached_property
 from typing import Any
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.fingerprint import COMPONENT, Route, replace_names
 from archlint.engine.live.links.backends import backends_of
 from archlint.gate.matching.elements import (

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import cached_property
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.fingerprint import Route
 from archlint.gate.matching.elements import ElementId, element_at
 from archlint.gate.matching.links import ComparedLink
@@ -17,8 +18,7 @@ Place = tuple[str, Route]
 """A system, and a route in it."""
 
 
-@dataclass(frozen=True, slots=True)
-class Successor:
+class Successor(Struct, frozen=True):
     """A component or link (`head`, at `route` in `system`) that takes over work from one in the base (`base`).
 
     `is_full` means that it replaces the base one. Otherwise it takes, or may take, only part of the work.

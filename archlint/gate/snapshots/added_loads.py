@@ -6,8 +6,10 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.load.provenance import was_measured
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.between_systems import senders
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.linting import load_catalogue
@@ -35,8 +37,7 @@ _LoadField = tuple[str, str, str]
 """A system, a component and a field of its `load`."""
 
 
-@dataclass(frozen=True, slots=True)
-class LoadIncrease:
+class LoadIncrease(Struct, frozen=True):
     """Requests per second that a change adds to the `declared` load of a component, at the field with this route."""
 
     system: str
@@ -56,8 +57,7 @@ class LoadIncrease:
         return f"'{name}' declares a load of {show(self.declared, '/s')}, and this change adds {show(self.added, '/s')}"
 
 
-@dataclass(frozen=True, slots=True)
-class _LoadPropagation:
+class _LoadPropagation(Struct, frozen=True):
     """The systems with the `loads` added. `pending` are the loads that were still changing after the last round."""
 
     linked: LinkedManifests

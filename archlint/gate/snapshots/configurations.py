@@ -6,7 +6,8 @@ import os
 from collections.abc import Sequence
 from contextlib import suppress
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.configuration.file import ConfigurationFile
 from archlint.engine.configuration.search import Configuration, Configurations
 from archlint.files.discovery import READ_AT_MOST

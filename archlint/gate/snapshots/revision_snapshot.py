@@ -6,7 +6,8 @@ from collections.abc import Container, Mapping, Sequence
 from functools import cache, cached_property
 from typing import Final
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.linting import CheckedRevision, load_catalogue
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.trials import link_alone, link_files

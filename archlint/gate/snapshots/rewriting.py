@@ -6,7 +6,8 @@ import json
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.discovery import Source
 from archlint.gate.snapshots.values import long_form
 from archlint.manifest.field_paths import format_route
@@ -19,16 +20,14 @@ NEW_ITEM = -1
 """The last step of the path of a list item that a snapshot does not have."""
 
 
-@dataclass(frozen=True, slots=True)
-class FieldLocation:
+class FieldLocation(Struct, frozen=True):
     """The place in a snapshot where a value is, or would be."""
 
     snapshot: SystemSnapshot
     path: Path
 
 
-@dataclass(frozen=True, slots=True)
-class Rewrite:
+class Rewrite(Struct, frozen=True):
     """A value for a location, or ABSENT to remove what is there. `origin` becomes the origin of the value."""
 
     location: FieldLocation

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.needed_ignores import PLACEHOLDER, THIS_EDIT, NeededIgnore
 from archlint.engine.findings.priority import loses_stored_data, store_of
 from archlint.engine.findings.results import EvidenceRow, ReportedFinding, Suppressed

@@ -13,7 +13,9 @@ import re
 from collections.abc import Iterable, Iterator
 from functools import cached_property
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.needed_ignores import (
@@ -47,8 +49,7 @@ lazy from archlint.system.elements import System
 _ADVISED_TERM = datetime.timedelta(days=90)
 
 
-@dataclass(frozen=True, slots=True)
-class _NewSuppression:
+class _NewSuppression(Struct, frozen=True):
     """An ignore or a waiver that the change adds. `lines` has the file and line that a comment acts on."""
 
     checks: tuple[str, ...]

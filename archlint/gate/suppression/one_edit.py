@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections import Counter
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice, loses_stored_data
 from archlint.engine.findings.results import Cause, Report, ReportedFinding
 from archlint.engine.suppression.one_cause import AcceptedCauses

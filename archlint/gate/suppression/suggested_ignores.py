@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterator, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.needed_ignores import PLACEHOLDER, IgnoreChoice, NeededIgnore, merge_ignores
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed

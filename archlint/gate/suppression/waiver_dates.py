@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import DatedWaiver, Report, ReportedFinding
 from archlint.engine.reporting.building import system_name_in
 from archlint.files.discovery import Source

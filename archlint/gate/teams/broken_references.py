@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.engine.findings.listed_edits import WrittenEdit
 from archlint.engine.findings.results import THERE, Edit, ReportedAlternative, ReportedFinding
@@ -14,8 +16,7 @@ lazy from archlint.gate.revision_pair import RevisionPair
 lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 
-@dataclass(frozen=True, slots=True)
-class CrossSystemReference:
+class CrossSystemReference(Struct, frozen=True):
     """A reference to a component or topic of another system."""
 
     system: str

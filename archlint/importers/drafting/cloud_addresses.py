@@ -6,7 +6,8 @@ import re
 from collections.abc import Iterator, Set
 from functools import cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.parsing import rows_of
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.resources import Resource
@@ -29,8 +30,7 @@ _SHORT_NAME_LENGTH = 22
 """The hosts of MSK may have only so many characters of the cluster's name."""
 
 
-@dataclass(frozen=True, slots=True)
-class AddressForm:
+class AddressForm(Struct, frozen=True):
     """A row of the table. Each address of this form contains `marker`."""
 
     text: str
@@ -54,8 +54,7 @@ class AddressForm:
         return name.lower() if "{host}" in self.text else name
 
 
-@dataclass(frozen=True, slots=True)
-class CloudAddress:
+class CloudAddress(Struct, frozen=True):
     """What an address says about its resource. `region` and `project` are "" where it does not say."""
 
     form: AddressForm

@@ -6,7 +6,8 @@ from collections.abc import Mapping
 from functools import cache
 from typing import Any
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.importers.selection.record import LinkKey
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.models import SECTIONS
@@ -14,8 +15,7 @@ from archlint.manifest.text.problems import Path
 from archlint.production.parts import Origin
 
 
-@dataclass(slots=True)
-class FinishedDraft:
+class FinishedDraft(Struct):
     """The data of a drafted manifest, and the origin of each of its parts by path."""
 
     data: dict[str, Any]

@@ -6,7 +6,8 @@ import re
 from collections.abc import Iterable
 from pathlib import PurePosixPath
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.draft import Component
 from archlint.importers.drafting.lone_copies import runs_a_script
 from archlint.knowledge.parsing import rows_of
@@ -19,8 +20,7 @@ _SHARED_FOLDERS = ("/", "/var", "/var/lib", "/usr", "/usr/share")
 _MAJOR = re.compile(r"\d{1,4}")
 
 
-@dataclass(frozen=True, slots=True)
-class DataFolder:
+class DataFolder(Struct, frozen=True):
     """An official image's default data directory, and the volume that the image declares for it."""
 
     path: PurePosixPath
@@ -54,8 +54,7 @@ def data_path_of(store: Component, program: Program) -> PurePosixPath | None:
     return PurePosixPath(path) if is_known else None
 
 
-@dataclass(frozen=True, slots=True)
-class _Row:
+class _Row(Struct, frozen=True):
     default: str
     variable: str
     flag: str

@@ -6,7 +6,8 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.draft import Component, Draft, Section
 from archlint.importers.drafting.names import slug
 from archlint.production.parts import Origin
@@ -31,8 +32,7 @@ def is_program(*texts: str | None) -> bool:
     return any(_PROGRAM.search(text.strip()) for text in texts if text)
 
 
-@dataclass(frozen=True, slots=True)
-class _Relation:
+class _Relation(Struct, frozen=True):
     origin: Origin
     fields: dict[str, Any]
 

@@ -6,7 +6,8 @@ import os
 from collections import deque
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.boundary import contains
 from archlint.importers.drafting.declared import has_pool
 from archlint.importers.drafting.draft import Component, Draft, Statement
@@ -122,8 +123,7 @@ def _without_proxy_backends(entries: dict[str, _Entry], draft: Draft) -> dict[st
     return remaining or entries
 
 
-@dataclass(frozen=True, slots=True)
-class _Entry:
+class _Entry(Struct, frozen=True):
     """A component that users reach, and the networks that their requests pass before it."""
 
     name: str

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.selection.repository import Repository
@@ -13,8 +14,7 @@ from archlint.production.parts import SourceFile
 DATA_FILES = ("*.yaml", "*.yml", "*.json")
 
 
-@dataclass(frozen=True, slots=True)
-class Importer:
+class Importer(Struct, frozen=True):
     """Writes what the files of one format say into a draft."""
 
     title: str

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import cache
 
+from msgspec import Struct
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.technologies import of_slug, of_words
 from archlint.knowledge.catalogue import Catalogue
@@ -36,8 +37,7 @@ _SECTION_WORDS: Mapping[Section, frozenset[str]] = frozendict(
 _OBJECT_STORE_WORDS = frozenset({"bucket", "blob"})
 
 
-@dataclass(frozen=True, slots=True)
-class ComponentKind:
+class ComponentKind(Struct, frozen=True):
     """A component's section, its technology if known, and whether it is an object store."""
 
     section: Section

@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import first_few
-from archlint.common.records import replace
 from archlint.importers.drafting.draft import Draft, Remark
 
 _UNFOLDED = 2

@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from msgspec import Struct, field
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass, field
 from archlint.importers.drafting.draft import Draft, Section
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.technologies import KnownTechnology, is_load_generator, of_slug, of_words
@@ -24,8 +25,7 @@ _INTERNAL = re.compile(r"\.(svc|local|internal|lan|intern|corp|cluster|consul)(\
 _ADDRESS = re.compile(r"[\d.]+|\[?[0-9a-f]*:[0-9a-f:.]*\]?|localhost|host\.docker\.internal", re.IGNORECASE)
 
 
-@dataclass(slots=True)
-class ObservedComponent:
+class ObservedComponent(Struct):
     """An observed component. `facts` are its fields other than calls."""
 
     origin: Origin
@@ -34,8 +34,7 @@ class ObservedComponent:
     facts: dict[str, tuple[Any, Origin]] = field(default_factory=dict)
 
 
-@dataclass(slots=True)
-class ObservedCall:
+class ObservedCall(Struct):
     """Calls from one component to another. `protocols` are all that were seen."""
 
     origin: Origin

@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.technologies import RESOURCES
 
 
-@dataclass(frozen=True, slots=True)
-class ResourceKind:
+class ResourceKind(Struct, frozen=True):
     """What a resource type is in a manifest.
 
     `word` is added to a name that two kinds of resources share. `are_alike`: its instances can replace each other.

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.importers.drafting.cloud_addresses import cloud_addresses, may_be_in_region
 from archlint.importers.drafting.draft import Component
 from archlint.importers.drafting.names import as_name
@@ -41,7 +42,6 @@ _TYPE_BY_ARN_SERVICE = {
 """The usual resource type of each service in an ARN."""
 
 
-@dataclass(slots=True)
 class Resource(deployed.Resource):
     """A cloud resource. Equal resources that can replace each other are one, with a `count`."""
 
@@ -60,8 +60,7 @@ class Resource(deployed.Resource):
     component: Component | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Lead:
+class Lead(Struct, frozen=True):
     """A route from a network to the resource with the id `to`."""
 
     to: str

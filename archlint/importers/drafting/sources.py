@@ -7,7 +7,8 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import TypeVar
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.files.boundary import repository_of, root_of, why_outside
 from archlint.files.paths import relative_path, with_slashes
 from archlint.importers.drafting.draft import Draft
@@ -21,8 +22,7 @@ from archlint.production.parts import Origin, SourceError, SourceFile
 T = TypeVar("T")
 
 
-@dataclass(slots=True)
-class Sources:
+class Sources(Struct):
     """The files of one source, and the only way for an importer to open a further one."""
 
     files: list[SourceFile]

@@ -6,8 +6,9 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 
+from msgspec import Struct
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Section
 from archlint.knowledge.generated.known_names import NAMES
 from archlint.knowledge.generated.known_signs import IMAGES, KINDS, PORTS, RESOURCES, SCHEMES
@@ -30,8 +31,7 @@ _SEPARATORS = re.compile(r"[^a-z0-9]+")
 _VERSION = re.compile(r"v?(\d+(?:\.\d+){0,2})(?![\d.])")
 
 
-@dataclass(frozen=True, slots=True)
-class KnownTechnology:
+class KnownTechnology(Struct, frozen=True):
     """A technology: its slug, its version if known, and the section of its instances."""
 
     slug: str
@@ -73,16 +73,14 @@ def is_namesake(path: str, ports: Iterable[int | None]) -> bool:
     return publishers_and_ports.isdisjoint(_AMBIGUOUS_IMAGES[name])
 
 
-@dataclass(frozen=True, slots=True)
-class Names:
+class Names(Struct, frozen=True):
     """The workload name and the image that may show a known product. A name that shows nothing is empty."""
 
     workload: str
     image: str
 
 
-@dataclass(frozen=True, slots=True)
-class BuiltImage:
+class BuiltImage(Struct, frozen=True):
     """What a repository shows about an image that it builds. `base` is empty if its Dockerfile wasn't found."""
 
     base: str = ""

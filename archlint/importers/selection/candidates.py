@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from typing import Any
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.record import Entry
 
 
-@dataclass(frozen=True, slots=True)
-class Evidence:
+class Evidence(Struct, frozen=True):
     """Facts about candidates that are paths, each by its path. A rule does not apply without its evidence."""
 
     contents: Callable[[str], Set[str]] | None = None

@@ -7,8 +7,10 @@ import re
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass, replace
 from archlint.knowledge.words import word_list, word_set, words_by_kind
 
 PRODUCTION = "production"
@@ -140,8 +142,7 @@ def is_for_developers(name: str) -> bool:
     return distance(WantedEnvironment(name).kind) >= distance("preview")
 
 
-@dataclass(frozen=True, slots=True)
-class EnvironmentLabel:
+class EnvironmentLabel(Struct, frozen=True):
     """The environment of a path. `name` is how the path spells it, with its region or cluster: `prod-eu`."""
 
     kind: str
@@ -155,8 +156,7 @@ class EnvironmentLabel:
         return self.kind in _SPELLINGS
 
 
-@dataclass(frozen=True, slots=True)
-class LabelledPath:
+class LabelledPath(Struct, frozen=True):
     """A path split into its environment `label` and the `rest` of its words. Paths with the same rest are twins."""
 
     label: EnvironmentLabel | None

@@ -9,14 +9,13 @@ import posixpath
 from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence, Set
 from typing import Literal
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 Workload = tuple[str, str, str]
 """The kind, name and namespace of a workload or autoscaler."""
 
 
-@dataclass(frozen=True, eq=False)
-class Candidate:
+class Candidate(Struct, frozen=True, eq=False):
     """Something that may deploy. `form` is a singular noun for it, for the inventory."""
 
     path: str
@@ -28,45 +27,39 @@ class Candidate:
         return (self.path,)
 
 
-@dataclass(frozen=True, eq=False)
-class ReferencedPath(Candidate):
+class ReferencedPath(Candidate, frozen=True, eq=False):
     """A path, and what refers to it: an overlay that is read, or only something that is not read."""
 
     by: Literal["overlay", "unused overlay", "other overlays", "other environments", "templates of charts"]
 
 
-@dataclass(frozen=True, eq=False)
-class ManifestFolder(Candidate):
+class ManifestFolder(Candidate, frozen=True, eq=False):
     """A folder with a live manifest. `asking` is the folder of the manifest that is being checked."""
 
     asking: str
 
 
-@dataclass(frozen=True, eq=False)
-class Alternative(Candidate):
+class Alternative(Candidate, frozen=True, eq=False):
     """One option of several: a values file, a workspace or a stage. `is_needed`: one of them must be chosen."""
 
     is_needed: bool
 
 
-@dataclass(frozen=True, eq=False)
-class Application(Candidate):
+class Application(Candidate, frozen=True, eq=False):
     """A file that deploys one whole application."""
 
     name: Hashable
     hosts: Set[str] = frozenset()
 
 
-@dataclass(frozen=True, eq=False)
-class Procfile(Candidate):
+class Procfile(Candidate, frozen=True, eq=False):
     """A Procfile, with the command of each process. `is_drafted`: services from another format may run them all."""
 
     commands: Mapping[str, str]
     is_drafted: bool
 
 
-@dataclass(frozen=True, eq=False)
-class Member(Candidate):
+class Member(Candidate, frozen=True, eq=False):
     """A resource, module or object, with its `name` and `key` as they are written. Twins are of one `sort`."""
 
     name: str
@@ -86,46 +79,40 @@ class Member(Candidate):
         return [self, *self.outer.line] if self.outer else [self]
 
 
-@dataclass(frozen=True, eq=False)
-class Template(Candidate):
+class Template(Candidate, frozen=True, eq=False):
     """A CloudFormation template, with the names of its resources and parameters."""
 
     names: Collection[str]
 
 
-@dataclass(frozen=True, eq=False)
-class RestrictedToEnvironments(Candidate):
+class RestrictedToEnvironments(Candidate, frozen=True, eq=False):
     """A stack or a file of values that can only be deployed to these environments. Empty means to any."""
 
     environments: Sequence[str]
 
 
-@dataclass(frozen=True, eq=False)
-class UncalledModule(Candidate):
+class UncalledModule(Candidate, frozen=True, eq=False):
     """A Terraform module with no caller, backend or variable file. Other folders are `called` or `applied`."""
 
     called: Set[str]
     applied: Set[str]
 
 
-@dataclass(frozen=True, eq=False)
-class RootModule(Candidate):
+class RootModule(Candidate, frozen=True, eq=False):
     """A Terraform root module, with its addresses and those of each plan or state in the repository."""
 
     addresses: Set[str]
     plans: Mapping[str, Collection[str]]
 
 
-@dataclass(frozen=True, eq=False)
-class RemoteModule(Candidate):
+class RemoteModule(Candidate, frozen=True, eq=False):
     """A call of a module that is elsewhere. `words` are those of the name of its source."""
 
     name: str
     words: Sequence[str]
 
 
-@dataclass(frozen=True, eq=False)
-class Root(Candidate):
+class Root(Candidate, frozen=True, eq=False):
     """An overlay or a file of objects that nothing includes. It `leads_on` if it holds applications."""
 
     leads_on: bool
@@ -133,8 +120,7 @@ class Root(Candidate):
     """The kustomizations that it includes directly."""
 
 
-@dataclass(frozen=True, eq=False)
-class AppliedFolders:
+class AppliedFolders(Struct, frozen=True, eq=False):
     """What the roots with applications apply."""
 
     targets: Set[str]
@@ -149,8 +135,7 @@ class AppliedFolders:
     """Whether anything but Terraform has applied objects."""
 
 
-@dataclass(frozen=True)
-class AppliedRoot:
+class AppliedRoot(Struct, frozen=True):
     """A root that is read, with the other `paths` that it applies, and those of them that are not fully read."""
 
     path: str
@@ -164,8 +149,7 @@ class AppliedRoot:
     """Those of its deployers for other environments."""
 
 
-@dataclass(frozen=True, eq=False)
-class Unreached(Candidate):
+class Unreached(Candidate, frozen=True, eq=False):
     """A root that no application applies, and that holds none."""
 
     reach: AppliedFolders
@@ -173,15 +157,13 @@ class Unreached(Candidate):
     """The overlays that nothing includes."""
 
 
-@dataclass(frozen=True, eq=False)
-class UnreachedLeader(Candidate):
+class UnreachedLeader(Candidate, frozen=True, eq=False):
     """A root that no application applies, but that holds applications."""
 
     reach: AppliedFolders
 
 
-@dataclass(frozen=True, eq=False)
-class PlainFile(Candidate):
+class PlainFile(Candidate, frozen=True, eq=False):
     """A file of objects that may be applied by hand. `whole` are its workloads that are no patches."""
 
     workloads: Sequence[Workload]
@@ -191,16 +173,14 @@ class PlainFile(Candidate):
     """What overlays, applications and releases deploy."""
 
 
-@dataclass(frozen=True, eq=False)
-class BuiltRoot(Candidate):
+class BuiltRoot(Candidate, frozen=True, eq=False):
     """A root with all that it deploys. `is_plain` for one file without applications."""
 
     workloads: Sequence[Workload]
     is_plain: bool
 
 
-@dataclass(frozen=True, eq=False)
-class Deployer(Candidate):
+class Deployer(Candidate, frozen=True, eq=False):
     """An Application of Argo CD, or a Kustomization or HelmRelease of Flux."""
 
     name: str
@@ -213,20 +193,17 @@ class Deployer(Candidate):
     """Whether another deployer applies it."""
 
 
-@dataclass(frozen=True, eq=False)
-class Environment(Candidate):
+class Environment(Candidate, frozen=True, eq=False):
     """An environment that a helmfile declares, where none is the wanted one."""
 
     name: str
 
 
-@dataclass(frozen=True, eq=False)
-class LooseValues(Candidate):
+class LooseValues(Candidate, frozen=True, eq=False):
     """A values file for a chart that is elsewhere."""
 
 
-@dataclass(frozen=True, eq=False)
-class ReleaseValues(Application):
+class ReleaseValues(Application, frozen=True, eq=False):
     """The main values file of a release. `subject` are the words of its path that tell it from others."""
 
     subject: tuple[str, ...] = ()
@@ -236,8 +213,7 @@ class ReleaseValues(Application):
         return posixpath.basename(self.path).rpartition(".")[0]
 
 
-@dataclass(frozen=True, eq=False)
-class LoneChart(Candidate):
+class LoneChart(Candidate, frozen=True, eq=False):
     """A chart that nothing here installs, with the values files that it is read with."""
 
     values: Sequence[str]
@@ -246,21 +222,18 @@ class LoneChart(Candidate):
     are_others_installed: bool
 
 
-@dataclass(frozen=True, eq=False)
-class BareChart(Candidate):
+class BareChart(Candidate, frozen=True, eq=False):
     """A chart that is read with its defaults, with the names of the files in it and in other charts."""
 
     own_values: Sequence[str]
     other_files: Sequence[str]
 
 
-@dataclass(frozen=True, eq=False)
-class PluginChart(Candidate):
+class PluginChart(Candidate, frozen=True, eq=False):
     """A chart that a plug-in of Argo CD renders, with values of its choice."""
 
 
-@dataclass(frozen=True, eq=False)
-class ComposeService:
+class ComposeService(Struct, frozen=True, eq=False):
     """A Compose service. Its texts leave out variables: their defaults are for developers, not for production."""
 
     name: str
@@ -283,8 +256,7 @@ class ComposeService:
     """Whether it publishes port 80 or 443 of the host."""
 
 
-@dataclass(frozen=True, slots=True)
-class DeployedService:
+class DeployedService(Struct, frozen=True):
     """A service of another format. `image` is its image's name, or "" if unknown. `folder` has its source."""
 
     name: str
@@ -293,40 +265,34 @@ class DeployedService:
     folder: str | None
 
 
-@dataclass(frozen=True, slots=True)
-class UnreadDeployment:
+class UnreadDeployment(Struct, frozen=True):
     """A deployment that was not read. It may deploy any code, unless it has an `only_folder`."""
 
     only_folder: str = ""
     sets_up_machines: bool = False
 
 
-@dataclass(frozen=True, eq=False)
-class ComposeFile(Candidate):
+class ComposeFile(Candidate, frozen=True, eq=False):
     """A Compose file that is not empty."""
 
 
-@dataclass(frozen=True, eq=False)
-class ComposeTemplate(Candidate):
+class ComposeTemplate(Candidate, frozen=True, eq=False):
     """A template of a Compose file, which is not data yet."""
 
 
-@dataclass(frozen=True, eq=False)
-class Layer(Candidate):
+class Layer(Candidate, frozen=True, eq=False):
     """A Compose file that may be a project, or a layer of one."""
 
     services: Sequence[ComposeService]
 
 
-@dataclass(frozen=True, eq=False)
-class SpareLayer(Candidate):
+class SpareLayer(Candidate, frozen=True, eq=False):
     """A Compose file that is no layer of any project that is read."""
 
     is_override: bool
 
 
-@dataclass(frozen=True, eq=False)
-class Project(Candidate):
+class Project(Candidate, frozen=True, eq=False):
     """A Compose project. `layers` begin with the lowest, and `path` is the highest. They include or extend `parts`."""
 
     layers: Sequence[str]

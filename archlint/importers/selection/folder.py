@@ -18,7 +18,8 @@ from functools import cache, cached_property
 from itertools import compress
 from pathlib import Path
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.files.boundary import GIT, is_second_worktree, root_of, why_outside
 from archlint.files.discovery import display_name, is_lock_or_metadata_file
 from archlint.files.gitignore import Rules
@@ -36,8 +37,7 @@ _MAX_LINKED_FOLDERS = 10_000
 """Links can double the number of folders at each level."""
 
 
-@dataclass(frozen=True, slots=True)
-class _Listing:
+class _Listing(Struct, frozen=True):
     """The paths in a folder. `links` lead to folders. A link that is not followed is among the `files`."""
 
     files: list[str] = field(default_factory=list)

@@ -7,7 +7,8 @@ import re
 from fnmatch import fnmatchcase
 from functools import cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.selection.environments import words_of
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.words import word_list, word_set
@@ -16,8 +17,7 @@ _UNIT_TEST = re.compile(r"(?:^|/)test[/_]|[._](?:test|spec|d|config)\.\w+$")
 """Matches tests, type declarations, and the settings of tools such as `jest.config.js`."""
 
 
-@dataclass(frozen=True, slots=True)
-class DeploymentForm:
+class DeploymentForm(Struct, frozen=True):
     """A way to deploy. Its files have one of the `names`, the pattern `holds` in their text and `within` in their path.
 
     `output` is the folder next to such a file into which its tool writes files that archlint reads. A `weak` form also

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import re
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.files.inventory import Entry
 from archlint.importers.reading.extents import Extent
 
@@ -17,8 +19,7 @@ def key_of_location(location: str | None) -> str:
     return _SECRET_OR_VERSION.sub("", (location or "")[:1000]).strip("./")
 
 
-@dataclass(frozen=True, slots=True)
-class Gap:
+class Gap(Struct, frozen=True):
     """A skipped part of production, for `Repository.skip` or `Sources.skip`. The gate passes no edit of its inputs.
 
     Reports list it under `path` and `form`, a singular noun such as "Helm chart". `reason` quotes no value. The other

@@ -7,7 +7,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NoReturn, cast
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.files.inventory import UnreadInput, UnreadPart
 from archlint.files.log import debug
 from archlint.files.reads import Recording

@@ -7,7 +7,8 @@ import posixpath
 from collections.abc import Iterator, Sequence
 from functools import cached_property, partial
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.gitignore import Rules
 from archlint.importers.selection.environments import (
     PRODUCTION,
@@ -25,8 +26,7 @@ from archlint.importers.selection.record import Inventory, Role, StatedRole
 from archlint.knowledge.words import word_list
 
 
-@dataclass(frozen=True, slots=True)
-class RoleMatch:
+class RoleMatch(Struct, frozen=True):
     """A role from the configuration. `place` is the path itself, or the configured folder above it."""
 
     role: Role

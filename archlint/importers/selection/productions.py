@@ -5,7 +5,8 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.files.inventory import Contents, Entry, Productions, UnreadProductions, Variant
 from archlint.importers.selection.environments import (
     PRODUCTION,

@@ -9,7 +9,8 @@ from contextlib import contextmanager
 from functools import cached_property
 from typing import Any, TypeVar
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.files.discovery import Source, is_discovered
 from archlint.files.disk_cache import digest
 from archlint.files.gitignore import Rules

@@ -9,7 +9,9 @@ from __future__ import annotations
 
 from typing import Literal
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
+from archlint.common.records import compare_without
 from archlint.importers.selection import (
     alternatives,
     compose,
@@ -38,8 +40,8 @@ UNAPPLIED = "applied-in-other-revision"
 _OTHER: Role = "other-environment"
 
 
-@dataclass(frozen=True, slots=True)
-class Rule:
+@compare_without("finds")
+class Rule(Struct, frozen=True):
     """One rule. `when` is for the manual. `reason` is for reports; its `{}` is filled with the match's detail."""
 
     name: str
@@ -47,7 +49,7 @@ class Rule:
     role: Role
     when: str
     reason: str = ""
-    finds: Condition = field(default_factory=dict, compare=False)
+    finds: Condition = field(default_factory=dict)
 
     def verdict(self, form: str, detail: str) -> Entry:
         """Return the inventory entry for a match of this rule, without its path."""

@@ -6,7 +6,8 @@ import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.selection.environments import WantedEnvironment, cluster_in, read_path
 from archlint.importers.selection.script_environments import (
     environments_of,
@@ -31,8 +32,7 @@ _DESTINATION = re.compile(rf"(?:\b(?:upgrade|install)(?: +-[\w-]+)*|\s-n|--names
 _SELECTION = re.compile(rf"\s(?:-f|--values|--kube-?context|--kubeconfig)[ =]+({_ARGUMENT})")
 
 
-@dataclass(frozen=True, slots=True)
-class SetOption:
+class SetOption(Struct, frozen=True):
     """A `--set key=text` in the script at `path`. It is not certain if its command may deploy another environment."""
 
     key: str
@@ -41,8 +41,7 @@ class SetOption:
     is_certain: bool
 
 
-@dataclass(frozen=True, slots=True)
-class _Command:
+class _Command(Struct, frozen=True):
     """A command that installs a chart. `text` is its line without the `--set` options."""
 
     path: str

@@ -5,7 +5,8 @@ These and plain templates all refer to each other, so one expansion serves the s
 
 from __future__ import annotations
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources import kubernetes
 from archlint.production.parts import SourceFile

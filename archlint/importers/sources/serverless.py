@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.expanders.serverless.files import COMPOSE_NAMES, NAMES, is_a_service

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Literal, get_args
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.facts import spelled
 from archlint.knowledge.technology import Source
 
@@ -13,8 +14,7 @@ Layer = Literal["capability", "primitive", "pattern", "system-pattern"]
 LAYERS: tuple[Layer, ...] = get_args(Layer)
 
 
-@dataclass(frozen=True, slots=True)
-class Partner:
+class Partner(Struct, frozen=True):
     """Another block that a block needs or excludes, `when` and with which `effect`. A need always holds."""
 
     block: str
@@ -22,8 +22,7 @@ class Partner:
     when: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class Block:
+class Block(Struct, frozen=True):
     """A capability, primitive or pattern. `provided_by` and `provides` name blocks by id, other things in words.
 
     `fields` are routes of the manifest that declare the block, and `checks` the codes of its checks. If there is no

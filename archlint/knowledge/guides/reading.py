@@ -6,7 +6,7 @@ import re
 from functools import cache
 from pathlib import Path
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 GUIDES = ("manifest", "recipes", "assistant", "codes")
 _OTHER_NAMES = {
@@ -20,8 +20,7 @@ _RECIPE = re.compile(r"^## (?P<title>[^\n]+)\n\n<!-- (?P<names>[^\n]+) -->\n", r
 _FILLERS = frozenset({"how", "do", "i", "to", "say", "model", "describe", "a", "an", "the", "recipe", "recipes"})
 
 
-@dataclass(frozen=True, slots=True)
-class Guide:
+class Guide(Struct, frozen=True):
     """`text` is Markdown, and begins with the title."""
 
     topic: str

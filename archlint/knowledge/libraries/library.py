@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.conditions import VersionRange
 
 READS = {
@@ -61,14 +62,12 @@ INPUTS = ("threads", "address", "store", "calls.pool.overflow", "consumes.thread
 """What a setting may give that is no field of a manifest."""
 
 
-@dataclass(frozen=True, slots=True)
-class Default:
+class Default(Struct, frozen=True):
     value: str
     versions: VersionRange | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Setting:
+class Setting(Struct, frozen=True):
     """One setting. `when` has alternatives, each with patterns for the values of other settings by their names."""
 
     name: str
@@ -92,8 +91,7 @@ class Setting:
         return tuple(dict.fromkeys(default.value for verdict, default in verdicts if verdict is not False))
 
 
-@dataclass(frozen=True, slots=True)
-class Library:
+class Library(Struct, frozen=True):
     id: str
     name: str
     language: str
@@ -127,8 +125,7 @@ class Library:
         return next(setting for setting in self.settings if setting.name == name)
 
 
-@dataclass(frozen=True, slots=True)
-class Language:
+class Language(Struct, frozen=True):
     """`drivers` has the packages that speak to each technology of stores."""
 
     name: str

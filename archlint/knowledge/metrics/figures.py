@@ -6,7 +6,8 @@ from functools import cache
 from pathlib import Path
 from typing import Literal, get_args
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.reading import CatalogueFile, Record
 
 Take = Literal["last", "median", "peak", "mean", "ratio", "p99", "slope", "highest", "wait", "skew"]
@@ -15,8 +16,7 @@ ExporterSection = Literal["datastores", "caches", "networks", "brokers"]
 _KINDS = ("service", "network", "pooler", "datastore", "cache", "topic", "only-topic", "consume", "only-consume")
 
 
-@dataclass(frozen=True, slots=True)
-class FieldMetricRule:
+class FieldMetricRule(Struct, frozen=True):
     of: str
     runs: tuple[str, ...]
     field: str
@@ -30,15 +30,13 @@ class FieldMetricRule:
     shows: str
 
 
-@dataclass(frozen=True, slots=True)
-class PoolMetrics:
+class PoolMetrics(Struct, frozen=True):
     size: str
     hold: str
     label: str
 
 
-@dataclass(frozen=True, slots=True)
-class Exporter:
+class Exporter(Struct, frozen=True):
     runs: tuple[str, ...]
     metric: str
     section: ExporterSection
@@ -53,8 +51,7 @@ class Exporter:
         return self.runs[0]
 
 
-@dataclass(frozen=True, slots=True)
-class FieldMetricRules:
+class FieldMetricRules(Struct, frozen=True):
     figures: tuple[FieldMetricRule, ...]
     pools: tuple[PoolMetrics, ...]
     exporters: tuple[Exporter, ...]

@@ -7,15 +7,16 @@ from functools import cache
 from pathlib import Path
 from typing import Literal
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.knowledge.reading import CatalogueFile, Record
 
 PER_SECOND = {"s": 1, "ms": 1_000, "us": 1_000_000}
 """The number of each time unit in one second."""
 
 
-@dataclass(frozen=True, slots=True)
-class Convention:
+class Convention(Struct, frozen=True):
     """How requests are counted and timed.
 
     `requests` is a counter, `histogram` a name without `_bucket`. `failed` and each of `service` are label matchers;
@@ -65,8 +66,7 @@ class Convention:
         )
 
 
-@dataclass(frozen=True, slots=True)
-class MetricMapping:
+class MetricMapping(Struct, frozen=True):
     """The fields up to `units` are those of names.yaml; the others those of a configuration.
 
     `settings` hold for all components, unless `components` has others. `flows` has label matchers that narrow the

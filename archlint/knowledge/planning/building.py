@@ -8,7 +8,8 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.compiling import compiled
 from archlint.knowledge.planning.capacity import BASES, EACH, SERVES, Capacity
 from archlint.knowledge.planning.latency import REPLICATIONS, Latency, key_of
@@ -21,8 +22,7 @@ BUILT_IN = tuple(_FOLDER / f"{name}.yaml" for name in ("machines", "prices", "ca
 DATE = re.compile(r"[12]\d{3}(-(0[1-9]|1[0-2])(-[0-3]\d)?)?")
 
 
-@dataclass(frozen=True, slots=True)
-class Planning:
+class Planning(Struct, frozen=True):
     """What things cost, and what one unit of them serves."""
 
     prices: PriceList

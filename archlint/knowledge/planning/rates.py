@@ -9,7 +9,8 @@ import math
 from collections.abc import Sequence
 from typing import Literal
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 lazy from archlint.knowledge.planning.capacity import Capacity
 lazy from archlint.knowledge.planning.price import Price
 
@@ -38,8 +39,7 @@ def sustained_vcpu(machine: Price) -> float:
     return (machine.vcpu or 1) * (BASELINE if is_burstable(machine) else 1)
 
 
-@dataclass(frozen=True, slots=True)
-class LedRates:
+class LedRates(Struct, frozen=True):
     """Throughput of one node of a single-leader datastore.
 
     `points` are (vCPUs, writes per second) in ascending order. `reads` is per second and per vCPU.
@@ -82,8 +82,7 @@ def led_rates(capacities: Sequence[Capacity], technology: str = "postgresql", en
     return LedRates(tuple(sorted(writes_by_vcpu.items())), reads_per_vcpu[-1])
 
 
-@dataclass(frozen=True, slots=True)
-class Cluster:
+class Cluster(Struct, frozen=True):
     """`nodes` of `vcpu` processors each, in `shards` with a leader each, or with `copies` of every record."""
 
     vcpu: float
@@ -92,8 +91,7 @@ class Cluster:
     copies: int = COPIES
 
 
-@dataclass(frozen=True, slots=True)
-class Rates:
+class Rates(Struct, frozen=True):
     """A cluster's rates per second, each assuming no other load. None means that no rate is published."""
 
     reads: float | None = None

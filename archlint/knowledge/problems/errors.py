@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from functools import cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.parsing import rows_of
 
 _SHORTEST_QUOTE = 16
@@ -13,8 +14,7 @@ _SHORTEST_QUOTE = 16
 _MAX_MATCHES = 3
 
 
-@dataclass(frozen=True, slots=True)
-class CommonError:
+class CommonError(Struct, frozen=True):
     """`text` has `...` for what differs from case to case. `topic` is the page of the most common cause."""
 
     origin: str

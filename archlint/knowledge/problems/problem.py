@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Literal, get_args
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.facts import spelled
 from archlint.knowledge.technology import Source
 
@@ -12,8 +13,7 @@ Kind = Literal["hard-problem", "failure-mode", "severity"]
 KINDS: tuple[Kind, ...] = get_args(Kind)
 
 
-@dataclass(frozen=True, slots=True)
-class Problem:
+class Problem(Struct, frozen=True):
     """`figure` says at which number it hurts, `looks` what the one on call sees.
 
     `first` are steps for an incident, `avoid` what makes it worse, `prevent` what to build. `checks` are the codes, or

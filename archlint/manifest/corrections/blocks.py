@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.manifest.corrections.meanings import (
     FieldMeaning,
     KeyInContext,
@@ -27,8 +29,7 @@ _FIELDS_OF_ONE_BLOCK = (
 """Other tools write the fields of each set in one block, under the name of any of them."""
 
 
-@dataclass(frozen=True, slots=True)
-class TranslatedBlock:
+class TranslatedBlock(Struct, frozen=True):
     """Another tool's block as manifest fields, with the keys that have no known field and advice on those."""
 
     meanings: tuple[FieldMeaning, ...]

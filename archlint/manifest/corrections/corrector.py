@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections import deque
 from typing import Any
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.manifest import wording
 from archlint.manifest.corrections import messages
 from archlint.manifest.corrections.blocks import TranslatedBlock, read_block
@@ -36,8 +38,7 @@ MAX_SUGGESTIONS = 200
 """The most problems of a file that get a Fix. Nobody corrects more at once, and 50,000 would take minutes."""
 
 
-@dataclass(frozen=True, slots=True)
-class LocatedValue:
+class LocatedValue(Struct, frozen=True):
     """A value in the document, with its schema node, its path as `written`, and its corrected path (`meant`)."""
 
     slot: SchemaNode
@@ -46,8 +47,7 @@ class LocatedValue:
     meant: Path
 
 
-@dataclass(frozen=True, slots=True)
-class _InvalidEntry:
+class _InvalidEntry(Struct, frozen=True):
     """A mapping entry with an unknown key or an invalid value."""
 
     holder: LocatedValue

@@ -5,8 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.phrases import listed
-from archlint.common.records import dataclass, replace
 from archlint.manifest.corrections.tree import CorrectedTree
 from archlint.manifest.text.literals import as_typed, literals_below
 from archlint.manifest.text.problems import Correction, Path, Problem
@@ -17,8 +19,7 @@ _LONGEST_LINE = 400
 _JSON = re.compile(r'\s*\{\s*"')
 
 
-@dataclass(frozen=True, slots=True)
-class MovedValue:
+class MovedValue(Struct, frozen=True):
     """A problem whose value has moved to `target` in the corrected tree. `other` is a second reading of it.
 
     `condition` is the start of the Fix of a guess, such as "You may mean ... If so".
@@ -33,8 +34,7 @@ class MovedValue:
     condition: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class SplitBlock:
+class SplitBlock(Struct, frozen=True):
     """An invalid block whose keys have moved to several `targets`. `elsewhere` are lines for other elements."""
 
     problem: Problem

@@ -7,8 +7,10 @@ from collections.abc import Iterator
 from functools import cache
 from itertools import chain
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass, replace
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.plans import Plans
 from archlint.knowledge.synonyms import Synonym, synonyms
@@ -91,8 +93,7 @@ _SECTIONS_BY_KIND = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class KeyInContext:
+class KeyInContext(Struct, frozen=True):
     """A key with its value in a mapping of fields. `technology` is that of the component, where it is known.
 
     `stated` are the fields that the mapping already has, and `zones` the zones that the topology declares.
@@ -107,8 +108,7 @@ class KeyInContext:
     zones: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class FieldMeaning:
+class FieldMeaning(Struct, frozen=True):
     """The field at `route` below `start`, with the value that it gets. Without a route, only the note is known.
 
     `is_guess` marks a match on a similar word alone, whose fix is offered conditionally.

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import cache
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import listed
-from archlint.common.records import replace
 from archlint.manifest import units, wording
 from archlint.manifest.corrections.examples import example
 from archlint.manifest.corrections.meanings import FieldMeaning, KeyInContext, meaning_of_key, similar_fields

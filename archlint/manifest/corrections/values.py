@@ -6,7 +6,9 @@ import math
 import re
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.manifest.corrections import quantities
 from archlint.manifest.corrections.examples import needed_keys
 from archlint.manifest.corrections.slots import SchemaNode
@@ -31,8 +33,7 @@ _LONGEST_TEXT = 200
 _SHORTEST_PREFIX = 3
 
 
-@dataclass(frozen=True, slots=True)
-class ValueGuess:
+class ValueGuess(Struct, frozen=True):
     """A valid value. It is certain if nothing else can be meant; `other` is a second reading, such as `30ms`."""
 
     value: object

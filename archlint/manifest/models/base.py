@@ -5,15 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
+from msgspec import Struct
 from pydantic import BaseModel, ConfigDict, Field, GetCoreSchemaHandler
 from pydantic_core import CoreSchema
 
-from archlint.common.records import dataclass
 from archlint.manifest.fields import Date, Name
 
 
-@dataclass(frozen=True, slots=True)
-class ShortForm:
+class ShortForm(Struct, frozen=True):
     """The main field of a mapping, whose value may stand in place of the mapping: `pool: 5` is `pool: {size: 5}`.
 
     A protection whose main field is free text has none: `idempotency: no` must not become a key.

@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.manifest.fast_path.plans import plan_at
 from archlint.manifest.fast_path.specs import can_read
 from archlint.manifest.field_paths import FieldPathError, format_route, parse_route
@@ -44,8 +46,7 @@ class RejectionError(Exception):
         self.path = path
 
 
-@dataclass(frozen=True, slots=True)
-class PastedAnswer:
+class PastedAnswer(Struct, frozen=True):
     """An answer that can be recorded at `path` in the manifest. `text` is its value as YAML, with any comments."""
 
     path: Path

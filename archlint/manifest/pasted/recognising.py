@@ -6,8 +6,9 @@ import re
 from collections.abc import Iterator
 from itertools import dropwhile
 
+from msgspec.structs import replace
+
 from archlint.common.notes import Note
-from archlint.common.records import replace
 from archlint.manifest.field_paths import FieldPathError, parse_route
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.pasted.scanning import PastedLine, blanked, can_start_paste, scan

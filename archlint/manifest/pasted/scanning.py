@@ -8,7 +8,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.pasted.spaces import SPACES, with_plain_spaces
 from archlint.manifest.spelling import only_spelling
@@ -42,8 +44,7 @@ _TEXT_INDENT = 2
 """The column of a report's sentences."""
 
 
-@dataclass(frozen=True, slots=True)
-class PastedLine:
+class PastedLine(Struct, frozen=True):
     """An answer, or without a `route` another line among the answers. `start` is its index in the file.
 
     `value` is all that follows the colon, including comments and further lines. A line that is neither an answer nor

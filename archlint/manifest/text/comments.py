@@ -6,7 +6,8 @@ import re
 from bisect import bisect_right
 from collections.abc import Callable, Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.spans import Lines, SpanIndex
@@ -27,8 +28,7 @@ _OTHER_TOOL_DIRECTIVE = re.compile(
 _FROM_HASH_TO_LINE_END = re.compile(r"#([^\r\n]*)")
 
 
-@dataclass(frozen=True, slots=True)
-class Comment:
+class Comment(Struct, frozen=True):
     """A comment. `text` is what follows `mark`; `alone` is a line with nothing but comments.
 
     In a comment for archlint, `mark` is MARK, or what somebody wrote for it.

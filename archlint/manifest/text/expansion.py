@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import Any
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.manifest.text.problems import Path
 
 MAX_DEPTH = 64
 
 
-@dataclass(slots=True)
-class Anchor:
+class Anchor(Struct):
     """A YAML anchor (`&name`): its node, value and path, and what an alias needs to copy it."""
 
     node: int

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Literal
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 Path = tuple[str | int, ...]
 """A place in the tree: the keys and list indexes from the top, `("services", "checkout", "calls", 0)`."""
@@ -12,8 +12,7 @@ Path = tuple[str | int, ...]
 On = Literal["key", "value", "place"]
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Place:
+class Place(Struct, frozen=True, order=True):
     """A span of text. Lines and columns count from 1, columns in code points; the end is exclusive."""
 
     line: int
@@ -22,8 +21,7 @@ class Place:
     end_column: int
 
 
-@dataclass(frozen=True, slots=True)
-class Related:
+class Related(Struct, frozen=True):
     """Another place that belongs to a problem; in the problem's own file where `file` is None."""
 
     message: str
@@ -31,8 +29,7 @@ class Related:
     file: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Correction:
+class Correction(Struct, frozen=True):
     """The change of the text that removes a problem. It is certain if nothing else can be meant.
 
     `text` replaces the key, the value or the whole entry at `path`, or is an addition to the mapping there.
@@ -46,16 +43,14 @@ class Correction:
     removed: tuple[Path, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class UnitAdvice:
+class UnitAdvice(Struct, frozen=True):
     """The values that a message about a wrong unit suggests, and that message without its advice."""
 
     values: tuple[str, ...]
     short_message: str
 
 
-@dataclass(frozen=True, slots=True)
-class Problem:
+class Problem(Struct, frozen=True):
     """One thing wrong in one manifest.
 
     `on` says what of `path` is meant: its key, its value, or just `place`. Where `place` is None, the

@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.manifest.text.building import ManifestTreeBuilder
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.problems import Path, Place, Problem
@@ -23,8 +25,7 @@ class OriginOverride(NamedTuple):
     text: str
 
 
-@dataclass(slots=True)
-class Document:
+class Document(Struct):
     """One manifest as read: `data` is None where it cannot be read at all.
 
     With `layers`, `data` also holds what deployment files set, and `text` only a part of it.

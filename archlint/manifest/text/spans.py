@@ -15,8 +15,8 @@ from operator import itemgetter
 from typing import NamedTuple
 
 import yaml
+from msgspec import Struct, field
 
-from archlint.common.records import dataclass, field
 from archlint.common.yaml_loader import LOADER
 from archlint.manifest.text.problems import On, Path, Place
 from archlint.manifest.text.tree import NAMING
@@ -68,8 +68,7 @@ class Lines:
         return self._begins[line - 1]
 
 
-@dataclass(slots=True)
-class Nodes:
+class Nodes(Struct):
     """Every node of a document by number, in document order; filled by the reader."""
 
     starts: array[int] = field(default_factory=lambda: array("I"))

@@ -9,7 +9,8 @@ import re
 import tomllib
 from bisect import bisect_right
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.manifest.text.problems import Path, Place
 
 _BLANK = re.compile(r"(?:\s|#[^\n]*)*")
@@ -26,8 +27,7 @@ _SCALAR = re.compile(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class EntryPlaces:
+class EntryPlaces(Struct, frozen=True):
     """The place of a key and of its value; those of the item for an item of a list.
 
     A table has the place of its name for both.

@@ -10,7 +10,8 @@ import re
 import unicodedata
 from collections.abc import Iterable, Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.manifest.text.problems import Place, Problem
 from archlint.manifest.text.tree import value_at
 

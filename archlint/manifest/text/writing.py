@@ -5,7 +5,8 @@ from __future__ import annotations
 import json
 import re
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.common.yaml_scalars import resolve
 
 _PLAIN = re.compile(r"[A-Za-z0-9_/.+][A-Za-z0-9_/.+@%() -]*(?::(?=\S)[A-Za-z0-9_/.+@%() -]+)*")
@@ -14,8 +15,7 @@ _UNWRITABLE = re.compile(r"[\x7f-\x9f\u2028\u2029\ud800-\udfff\ufeff\ufffe\uffff
 _JSON_NUMBER = r"-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][-+]?[0-9]+)?"
 
 
-@dataclass(frozen=True, slots=True)
-class Literal:
+class Literal(Struct, frozen=True):
     """A scalar with the `text` that somebody typed for it, which is valid in a block."""
 
     value: object

@@ -5,12 +5,12 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.parts import Origin
 
 
-@dataclass(frozen=True, slots=True)
-class NoEffect:
+class NoEffect(Struct, frozen=True):
     """A safeguard without effect. `name` is its key; the other fields are those of an entry of `no_effect`."""
 
     name: str

@@ -6,8 +6,9 @@ from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from typing import Generic
 
+from msgspec import Struct
+
 from archlint.analysis.operations.alarms import Flaw, failed_notification, missing_data, unreachable_threshold
-from archlint.common.records import dataclass
 from archlint.manifest.fast_path.specs import spec_of
 from archlint.production.monitoring import Alarm, Monitoring, R, Series
 from archlint.production.resources import Resource
@@ -23,8 +24,7 @@ A single alarm only restarts a machine, or watches costs.
 """
 
 
-@dataclass(frozen=True, slots=True)
-class BrokenAlarm:
+class BrokenAlarm(Struct, frozen=True):
     """An alarm with a flaw. `series` has the facts that show the flaw."""
 
     resource: Resource

@@ -5,13 +5,15 @@ from __future__ import annotations
 import datetime
 import math
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.flow_sets import FlowSets
 from archlint.analysis.formulas.onset import WIDTH
 from archlint.analysis.limits.forecasts import Forecast
 from archlint.analysis.limits.growth import Growth, figures_date
 from archlint.analysis.usage.model import resource_title
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.subsumption import Place
 from archlint.manifest.field_paths import parse_route
@@ -27,8 +29,7 @@ type Resource = tuple[Place, str, str]
 """A place, the resource that is full there, and the key of the finding."""
 
 
-@dataclass(frozen=True, slots=True)
-class CapacityLimit:
+class CapacityLimit(Struct, frozen=True):
     """A limit that is reached `at` this multiple of the declared load. Below 1, it is already exceeded.
 
     `used` is the share in use today, or None if the limit is 0. `limit` is the available amount, with its unit. `field`

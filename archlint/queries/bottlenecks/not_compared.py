@@ -5,11 +5,12 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.growing.open_ceilings import OpenCeiling, OpenCeilings
 from archlint.analysis.load.rates.known_load import assumed_load
 from archlint.analysis.load.rates.offered_load import Load
-from archlint.common.records import dataclass
 from archlint.engine.findings.places import route_of
 from archlint.engine.questions.thresholds import condition_of
 from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings
@@ -19,8 +20,7 @@ _TYPICAL_VALUES = {"key": 0.5, "share": 1.0, "time": 0.1, "size": 2048.0, "rate"
 """A typical number for each kind of missing value. These are only used to sort the rows."""
 
 
-@dataclass(frozen=True, slots=True)
-class OpenLimit:
+class OpenLimit(Struct, frozen=True):
     """`component` is saturated if `condition` holds. Set `field` to find out.
 
     `threshold` is the condition's value: a fraction, seconds, bytes or a rate. `loaded` is true if it has load.

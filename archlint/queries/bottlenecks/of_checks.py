@@ -6,10 +6,11 @@ import itertools
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+from msgspec.structs import replace
+
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.rates.demand import RATE_LIMIT, HiddenLoad
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.subsumption import Place, elements_concerned, place_of
 from archlint.plugin import Finding, show

@@ -8,12 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import cache
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.onset import is_over
 from archlint.analysis.limits.connection_growth import Caller, Crowded, crowded, limit_or_default, opened_at_peak
 from archlint.analysis.limits.connections import connection_limit, peak_beyond_pools, pools_at
 from archlint.analysis.load.connections.callers import pooler_of
-from archlint.common.records import replace
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.outcomes import Raised
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder

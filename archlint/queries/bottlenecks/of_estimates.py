@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.costs.estimated_capacity import UNITS, Estimate, estimated_use
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.usage.survivors import LARGEST_ZONE, survivors
-from archlint.common.records import replace
 from archlint.plugin import show
 from archlint.queries.bottlenecks.capacity_limit import BENCHMARK_CHECK, CapacityLimit, LimitBuilder
 from archlint.queries.bottlenecks.of_checks import RESOURCES

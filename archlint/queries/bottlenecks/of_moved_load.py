@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from functools import cache, partial
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.losses import domains_in_use
 from archlint.analysis.cascades.cascade import Cascade, Loss, cascade, uses_in
 from archlint.analysis.cascades.contention import Contention
 from archlint.analysis.cascades.limits import Use
-from archlint.common.records import dataclass, replace
 from archlint.plugin import show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, finite
 from archlint.queries.bottlenecks.of_checks import RESOURCES
@@ -19,8 +21,7 @@ from archlint.queries.bottlenecks.sweep import Sweep
 from archlint.system.elements import Component
 
 
-@dataclass(frozen=True, slots=True)
-class MovedLoad:
+class MovedLoad(Struct, frozen=True):
     """The requests per second that losing `zone` adds to a component. `uses_at` takes a multiple of the load."""
 
     component: Component

@@ -9,12 +9,13 @@ import math
 from collections.abc import Callable, Iterator, Mapping
 from functools import cache, partial
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.key_ceilings import unit_uses
 from archlint.analysis.load.partitions.hot_keys import hot_key
 from archlint.analysis.usage.consumers import as_hot_partition, consumer_usage, has_hot_key
 from archlint.analysis.usage.survivors import LARGEST_ZONE
-from archlint.common.records import replace
 from archlint.engine.running.subsumption import place_of
 from archlint.plugin import show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, keep_first

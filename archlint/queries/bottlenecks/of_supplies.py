@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from functools import partial
 
+from msgspec.structs import replace
+
 from archlint.analysis.cascades.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.thresholds import at_least, exceeds
 from archlint.analysis.growing.usage_curves import UsageCurve, usage_curves
@@ -14,7 +16,6 @@ from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.survivors import Scenario, survivors
 from archlint.analysis.values import Known
 from archlint.checks.fixes.replica_counts import replica_count_field
-from archlint.common.records import replace
 from archlint.engine.running.outcomes import Raised
 from archlint.engine.running.subsumption import place_of
 from archlint.plugin import show

@@ -5,10 +5,11 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Mapping, Sequence
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.onset import WIDTH, Use, is_over, onset
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
-from archlint.common.records import dataclass
 from archlint.engine.findings.results import Fault
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.partial_loads import reruns_on_hidden_load, reruns_on_known_load
@@ -36,8 +37,7 @@ type FindingKey = tuple[str, Place, str]
 """The identity of a finding: its code, its place and its own key."""
 
 
-@dataclass(frozen=True, slots=True)
-class Multiple:
+class Multiple(Struct, frozen=True):
     """The multiple of today's load `at` which a limit is reached.
 
     `by_load` is false if it is exceeded at any load. `at` is then the share of today's demand that fits.

@@ -11,6 +11,9 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import cache, partial
 from typing import Any, TypeVar
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.onset import BRIEF, Use, is_over
 from archlint.analysis.formulas.thresholds import exceeds
@@ -18,7 +21,6 @@ from archlint.analysis.growing.drivers import drivers_of, replica_steps, utilisa
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.analysis.load.rates.demand import DemandedLoad, HiddenLoad
 from archlint.analysis.load.rates.known_load import with_defaults
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.results import Fault
 from archlint.engine.loading import analysis_registry
 from archlint.engine.request import Request, settings_finder
@@ -56,8 +58,7 @@ CONFIRM_OTHERS = ("LAW022", "LAW027", "LAW125", "LAW133", "LIM004")
 """The checks that confirm the limits which an analysis finds."""
 
 
-@dataclass(frozen=True, slots=True)
-class Crossing:
+class Crossing(Struct, frozen=True):
     """The load multiple at which a finding starts. `used` is the share of the limit in use today.
 
     `raised` is today's finding if `is_of_today`, and otherwise the one just above the limit.

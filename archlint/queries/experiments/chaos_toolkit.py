@@ -12,9 +12,10 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NamedTuple
 from urllib.parse import quote
 
+from msgspec.structs import replace
+
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.technology import catalogue_of
-from archlint.common.records import replace
 from archlint.knowledge.technology import Command
 from archlint.queries.commands import Commands, fails_over_elsewhere
 from archlint.queries.experiments import watching

@@ -7,7 +7,8 @@ import json
 from collections.abc import Sequence
 from typing import Any, NoReturn
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.errors import UsageError
 from archlint.queries.experiments.chaos_toolkit import find_weakening
 from archlint.queries.obligations.answer import ObligationRow
@@ -15,8 +16,7 @@ from archlint.queries.obligations.answer import ObligationRow
 RERUN_ADVICE = "regenerate the experiments in a new folder with --write DIR and rerun from there"
 
 
-@dataclass(frozen=True, slots=True)
-class ExperimentResult:
+class ExperimentResult(Struct, frozen=True):
     """What an experiment has shown of one field, `services.web.calls[db].fallback.proven`, on a day.
 
     `fingerprint` is that of the claims that were tested, `rate` what a load test has held, per second.

@@ -7,17 +7,17 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.requests.objectives import limits_of
 from archlint.analysis.requests.slo_scope import SloScope, window_of
-from archlint.common.records import dataclass
 from archlint.system.elements import Component, Flow
 
 LONGEST_NAME = 63
 """The longest DNS label, which OpenSLO and Kubernetes take as a name."""
 
 
-@dataclass(frozen=True, slots=True)
-class Objective:
+class Objective(Struct, frozen=True):
     """The share `target` of the requests of a flow must succeed, or take at most `latency`. Times are in seconds.
 
     `measure` is `availability` or, for example, `latency-p99`.

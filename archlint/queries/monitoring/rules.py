@@ -7,10 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.platforms import platform_has, platform_of
 from archlint.analysis.requests.slo_scope import USUAL_WINDOW
-from archlint.common.records import dataclass
 from archlint.common.time_units import HOUR
 from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.plugin import show
@@ -29,15 +30,13 @@ BUSY = 1.0
 UNMEASURED_FOR, DOWN_FOR = "30m", "2m"
 
 
-@dataclass(frozen=True, slots=True)
-class Recording:
+class Recording(Struct, frozen=True):
     name: str
     query: str
     labels: Mapping[str, str]
 
 
-@dataclass(frozen=True, slots=True)
-class Alert:
+class Alert(Struct, frozen=True):
     """It fires when `query` has had a result for the time `lasts`."""
 
     name: str
@@ -48,8 +47,7 @@ class Alert:
     labels: Mapping[str, str]
 
 
-@dataclass(frozen=True, slots=True)
-class RuleGroup:
+class RuleGroup(Struct, frozen=True):
     """Rules about `component`, by its label, whose alerts go to `team`."""
 
     name: str

@@ -7,9 +7,11 @@ from collections.abc import Collection, Iterable, Mapping
 from decimal import Decimal
 from functools import cached_property
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.memo import once
 from archlint.analysis.technology import running, runs, server_of
-from archlint.common.records import dataclass, replace
 from archlint.knowledge.metrics.figures import Exporter, field_metric_rules
 from archlint.knowledge.metrics.mapping import PER_SECOND, Convention, MetricMapping
 from archlint.queries.deployed_names import imported_names
@@ -31,8 +33,7 @@ def first_of(queries: Iterable[str]) -> str:
     return "\nor ".join(dict.fromkeys(queries))
 
 
-@dataclass(frozen=True, slots=True)
-class Requests:
+class Requests(Struct, frozen=True):
     """The PromQL selectors for one component's requests, in one metric naming convention.
 
     `counted` selects all requests, `failed` the errors, and `timed` the histogram's count. `bucket` selects its

@@ -6,13 +6,13 @@ import datetime
 from collections import Counter
 from collections.abc import Iterable, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.findings.places import locate
 from archlint.queries.obligations.model import Obligation, State
 
 
-@dataclass(frozen=True, slots=True)
-class ObligationRow:
+class ObligationRow(Struct, frozen=True):
     """An obligation on one day. `path` is the field that a later proof changes."""
 
     obligation: Obligation

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.lost_writes import rpo_of, seconds_lost_in_failover
 from archlint.analysis.evidence import (
@@ -22,7 +24,6 @@ from archlint.analysis.replication.failover import provider_fails_over
 from archlint.analysis.requests.slo_scope import flows_of_load_test
 from archlint.analysis.technology import is_home_made
 from archlint.common.phrases import listed_names
-from archlint.common.records import replace
 from archlint.engine.findings.priority import reach
 from archlint.plugin import show
 from archlint.queries.commands import fails_over_elsewhere

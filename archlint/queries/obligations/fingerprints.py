@@ -5,7 +5,8 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterable, Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.queries.obligations.model import Obligation
 from archlint.system.elements import Flow
 

@@ -8,8 +8,9 @@ from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
+from msgspec.structs import replace
+
 from archlint.analysis.requests.graph import RequestGraph
-from archlint.common.records import replace
 from archlint.files.errors import UsageError
 from archlint.files.git import repository_around
 from archlint.manifest.field_paths import FieldPathError, field_keys, format_route, parse_route, resolve

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from msgspec import Struct
+
 from archlint.analysis.requests.objectives import limits_of
 from archlint.analysis.requests.slo_scope import SloScope
-from archlint.common.records import dataclass
 from archlint.plugin import show
 from archlint.system.elements import Flow
 
@@ -16,8 +17,7 @@ USUAL_SUCCESS = 0.99
 """The success rate for a flow without an availability target. Errors are fast, and must not count as good latency."""
 
 
-@dataclass(frozen=True, slots=True)
-class PassCriteria:
+class PassCriteria(Struct, frozen=True):
     """The success rate and the (percentile, seconds) latency limits that an experiment must meet.
 
     They apply after a grace period of `after` seconds. With `may_fail`, an error response counts as a success. If

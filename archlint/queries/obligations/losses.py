@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import cache
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.cascades.zone_capacity import growth_time
@@ -20,7 +22,6 @@ from archlint.analysis.replication.rotation import balancers_of
 from archlint.analysis.usage.survivors import guests_of
 from archlint.analysis.values import Known
 from archlint.common.phrases import listed_names
-from archlint.common.records import replace
 from archlint.plugin import show
 from archlint.queries.obligations.criteria import flow_condition, recovery
 from archlint.queries.obligations.failing import can_follow_cascades, losses_of

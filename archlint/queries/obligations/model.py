@@ -6,8 +6,10 @@ import datetime
 from collections.abc import Mapping
 from enum import Enum
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.evidence import Evidence, experiment_name, latest, of_experiment
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.priority import priority
 from archlint.manifest.field_paths import key_route
 from archlint.queries.obligations.limits import PassCriteria
@@ -23,8 +25,7 @@ class State(Enum):
     PROVEN = "proven"
 
 
-@dataclass(frozen=True, slots=True)
-class Trial:
+class Trial(Struct, frozen=True):
     """A kind of experiment. `hours` of work for the first run, `days` for which its result counts.
 
     `harm` and `when` are those of the failure that it looks for, on the scales of `archlint.plugin.check`.
@@ -73,8 +74,7 @@ TRIALS: Mapping[str, Trial] = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class Obligation:
+class Obligation(Struct, frozen=True):
     """A claim that only a test can prove. The manifest makes it in `field` of the element `at`.
 
     `dated` is the route of its test date, if that is another field. `changed` says why old evidence no longer counts.

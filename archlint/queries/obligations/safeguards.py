@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.zone_capacity import growth_time
 from archlint.analysis.evidence import latest, of_control, of_rehearsals
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.engine.findings.priority import reach
 from archlint.manifest.field_paths import field_keys, key_route
 from archlint.plugin import show

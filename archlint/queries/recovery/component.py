@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.machines import runner_of
 from archlint.analysis.operations.platforms import offers, platform_has
 from archlint.analysis.orchestration import is_platform
 from archlint.analysis.technology import known_technology
 from archlint.analysis.unhandled_messages import Unhandled
-from archlint.common.records import dataclass, replace
 from archlint.plugin import show
 from archlint.queries.commands import Commands
 from archlint.queries.recovery.data import data_steps, must_keep_data
@@ -23,8 +25,7 @@ REMOVE_INSTANCES = RecoveryStep(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Recovery:
+class Recovery(Struct, frozen=True):
     """A component's steps by purpose. `first` has those to try first when it is down.
 
     `in_place` repairs it without a standby. `full_restart` applies once no failover can help.

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.operations.backups import backup_of, configured_backup
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.replication.recovery import restore_time
 from archlint.common.phrases import listed_names
-from archlint.common.records import replace
 from archlint.plugin import show
 from archlint.queries.commands import Commands
 from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.machines import is_managed
 from archlint.analysis.operations.platforms import offers
@@ -17,7 +19,6 @@ from archlint.analysis.requests.standbys import failover_controllers, failover_t
 from archlint.analysis.technology import does, key_in_version_of, known_technology, running, runs
 from archlint.analysis.values import Known
 from archlint.common.phrases import listed_names
-from archlint.common.records import replace
 from archlint.plugin import show
 from archlint.queries.commands import Commands, fails_over_elsewhere
 from archlint.queries.recovery.failover_cost import cost_of_takeover, known_lost_writes

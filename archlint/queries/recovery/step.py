@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.knowledge.technology import StepName
 from archlint.queries.commands import Commands
 
@@ -12,8 +14,7 @@ ON_CALL = "whoever is on call"
 LOGS = "logs"
 
 
-@dataclass(frozen=True, slots=True)
-class RecoveryStep:
+class RecoveryStep(Struct, frozen=True):
     """Something to do: its command, what it costs, how to revert it, and who may do it.
 
     `kind` is `rollback` or `failover` for the steps that findings can forbid, and `logs` for reading the log.

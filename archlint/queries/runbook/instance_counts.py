@@ -6,6 +6,8 @@ import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import TOLERANCE
 from archlint.analysis.limits.connections import connection_rooms
@@ -17,7 +19,6 @@ from archlint.analysis.usage.consumers import consumers_needed, replicas_that_re
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.resources import usages
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.engine.findings.results import ReportedFinding
 from archlint.manifest.field_paths import format_route
 from archlint.plugin import show

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.queries.recovery.step import RecoveryStep
 
 
-@dataclass(frozen=True, slots=True)
-class RunbookLine:
+class RunbookLine(Struct, frozen=True):
     """A sentence in a runbook. If `field` is set, the sentence asks the user to set that field.
 
     `answers` is "who", "time", "cause" or "load" for the lines that a page begins with.
@@ -21,8 +21,7 @@ class RunbookLine:
     is_untested: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class DiagnosticQuery:
+class DiagnosticQuery(Struct, frozen=True):
     """A PromQL query for diagnosis. `wrong` describes an unhealthy result, and `limit` is its threshold.
 
     `query` is for people to read. `measured` is for alerts, with all alternatives, and `fires` is the alert's
@@ -57,8 +56,7 @@ class DiagnosticQuery:
         return not is_from_manifest and not means_any_or_none
 
 
-@dataclass(frozen=True, slots=True)
-class RunbookPage:
+class RunbookPage(Struct, frozen=True):
     """One component's runbook. A section without information names the field that would fill it.
 
     `seen` is what users see when it fails, `symptoms` what logs say. `rank` orders the pages: 0 is the one

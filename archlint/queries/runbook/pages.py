@@ -5,13 +5,14 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Mapping, Sequence
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.disks import disk_use
 from archlint.analysis.limits.growth import WITH_LOAD
 from archlint.analysis.technology import catalogue_of, known_technology, running
 from archlint.analysis.usage.resources import share_used
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.engine.request import Request
 from archlint.knowledge.measures import MEASURES
 from archlint.knowledge.metrics.mapping import MetricMapping

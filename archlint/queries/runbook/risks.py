@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import ReportedFinding
 from archlint.queries.graph import part_of
 from archlint.queries.recovery.objections import objection_to

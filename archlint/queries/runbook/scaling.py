@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import fewest
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.request import Request
 from archlint.engine.trials import Trials
@@ -32,8 +34,7 @@ RUNS = 24
 Counts = Mapping[Component, int]
 
 
-@dataclass(frozen=True, slots=True)
-class Scaling:
+class Scaling(Struct, frozen=True):
     """The advice on one service's instances: the count to scale to, its `trade_offs`, and the counts to `avoid`."""
 
     count: int | None
@@ -41,8 +42,7 @@ class Scaling:
     avoid: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class _Harm:
+class _Harm(Struct, frozen=True):
     """The smallest tested `count` that causes a finding. Unless `is_alone`, other services have to grow too."""
 
     count: int

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.connection_growth import held_at_peak
 from archlint.analysis.load.topics.lag import allowed_lag
@@ -15,7 +17,6 @@ from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import runs
 from archlint.analysis.values import Known
 from archlint.common.phrases import listed
-from archlint.common.records import replace
 from archlint.knowledge.technology import Signal, Technology
 from archlint.plugin import show
 from archlint.queries.monitoring.series import Requests, Series, first_of, zero_if_only_probes

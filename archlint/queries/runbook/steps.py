@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import fewest
 from archlint.analysis.orchestration import is_called
 from archlint.analysis.values import Known
-from archlint.common.records import replace
 from archlint.queries.commands import Commands
 from archlint.queries.impact import Impact
 from archlint.queries.recovery.component import pause_steps, recovery_of, switch_steps

@@ -5,8 +5,10 @@ from __future__ import annotations
 import math
 from enum import Enum
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.common.records import dataclass, replace
 
 DEFAULT_TARGET = 0.999
 """The availability that sets the precision for a flow without an SLO."""
@@ -23,8 +25,7 @@ class Bound(Enum):
     AT_MOST = "at most"
 
 
-@dataclass(frozen=True, slots=True)
-class RoundedAvailability:
+class RoundedAvailability(Struct, frozen=True):
     """An availability as reports show it: a percentage, a bound, or a range from `percent` to `up_to`."""
 
     percent: float

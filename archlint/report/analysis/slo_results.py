@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.common.phrases import listed, listed_fields
-from archlint.common.records import dataclass
 from archlint.common.time_units import THIRTY_DAYS
 from archlint.plugin import show
 from archlint.queries.latency import Latency
@@ -50,8 +51,7 @@ _WIDEST_RATIO = 2.0
 """The widest ranges that are shown: the difference between two chances, and the ratio of downtimes or outage rates."""
 
 
-@dataclass(frozen=True, slots=True)
-class SloRow:
+class SloRow(Struct, frozen=True):
     """One row of a flow's results. Only rows for a target have a verdict."""
 
     label: str

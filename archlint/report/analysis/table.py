@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.report import RenderOptions
 from archlint.report.style import display_width, paint, visible, wrapped
 
@@ -14,8 +15,7 @@ _HANGING_INDENT = "  "
 _NARROWEST_WRAP = 14
 
 
-@dataclass(frozen=True, slots=True)
-class Column:
+class Column(Struct, frozen=True):
     """A numeric column is right-aligned and never wraps. A table without any `title` has no header."""
 
     title: str = ""
@@ -23,8 +23,7 @@ class Column:
     min_width: int = 0
 
 
-@dataclass(frozen=True, slots=True)
-class Cell:
+class Cell(Struct, frozen=True):
     """Text with the `role` that gives it its colour."""
 
     text: str

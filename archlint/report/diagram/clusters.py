@@ -10,9 +10,10 @@ import math
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.graph import Graph as Calls
 from archlint.analysis.formulas.graph import reachable
-from archlint.common.records import replace
 from archlint.queries.graph import GROUP_TITLES, Graph, GraphNode
 
 OTHERS = "others"

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import Struct
+
 from archlint.common.phrases import counted
-from archlint.common.records import dataclass
 from archlint.plugin import show
 from archlint.queries.graph import Graph, GraphNode
 from archlint.report.diagram.legend import AT_MAX_REPLICAS
@@ -21,8 +22,7 @@ _CLASSES = {"down": "down", "failing": "failing"}
 """How a component is drawn after a failure; one that fails for some requests is dashed."""
 
 
-@dataclass(frozen=True, slots=True)
-class DisplayMode:
+class DisplayMode(Struct, frozen=True):
     """What all components in a diagram show. If it is `flat`, they have no status line."""
 
     shows_failure: bool

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.queries.graph import Line
 
 
-@dataclass(frozen=True, slots=True)
-class Drawing:
+class Drawing(Struct, frozen=True):
     """The SVG elements of a picture, its lines and its extent. `notes` say what is left out."""
 
     body: Sequence[str]

@@ -5,8 +5,9 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Mapping, Sequence
 
+from msgspec import Struct
+
 from archlint.common.phrases import counted
-from archlint.common.records import dataclass
 from archlint.queries.graph import GraphNode, Line
 from archlint.report.diagram.components import usage_text
 from archlint.report.diagram.levels import Size
@@ -30,8 +31,7 @@ SMALL_FONT = 11.5
 type Groups = Mapping[str, Sequence[GraphNode]]
 
 
-@dataclass(frozen=True, slots=True)
-class Card:
+class Card(Struct, frozen=True):
     """The box of one group. `lists` are rows of text, each with its line style, that name the groups it calls."""
 
     name: str

@@ -13,7 +13,8 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Mapping, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.report.diagram.columns import Node, columns
 from archlint.report.diagram.levels import Bands, Gaps, Size, levels
 from archlint.report.diagram.order import order_columns
@@ -33,8 +34,7 @@ HEIGHT_PER_LINK, MAX_SPACED_LINKS = 8.0, 4
 """Height of a waypoint for each line that joins there, and for how many lines at most."""
 
 
-@dataclass(frozen=True, slots=True)
-class LineSegment:
+class LineSegment(Struct, frozen=True):
     """A line that is drawn once, for one edge or as a segment that several edges share.
 
     `arrives`: it ends at their target. `joins`: other pieces may overlap its end, but not its start.
@@ -46,8 +46,7 @@ class LineSegment:
     joins: bool
 
 
-@dataclass(frozen=True, slots=True)
-class Layout:
+class Layout(Struct, frozen=True):
     """The top left corners of nodes, the pieces of lines, the bands of lanes, and the size.
 
     `left` is where the columns after the first nodes begin.

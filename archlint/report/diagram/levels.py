@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.report.diagram.columns import Edge, Node
 
 ROUNDS, FEW_ROUNDS = 30, 6
@@ -17,8 +18,7 @@ type Bands = dict[str, tuple[float, float]]
 type _Cells = dict[tuple[str, int], list[Node]]
 
 
-@dataclass(frozen=True, slots=True)
-class Gaps:
+class Gaps(Struct, frozen=True):
     """Pixels between rows, between a column and its lines, between two lines, and between lanes."""
 
     row: float = 12

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.queries.graph import OUTSIDE, USERS, Graph, GraphNode, Line
 from archlint.report.diagram.columns import Node, columns
 from archlint.report.diagram.drawing import Drawing

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import chain, zip_longest
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import as_sentence, first_few
-from archlint.common.records import replace
 lazy from archlint.engine.findings.results import FileVerdict, Report
 
 _FILES_NAMED = 5

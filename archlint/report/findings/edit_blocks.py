@@ -6,8 +6,10 @@ import re
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.phrases import abridged, counted, listed, listed_fields, with_full_stop
-from archlint.common.records import dataclass, replace
 from archlint.common.time_units import MINUTE
 from archlint.engine.exit_codes import fails_run
 from archlint.engine.findings.grouping import similarity_key
@@ -34,8 +36,7 @@ _PER_MINUTE = re.compile(r"(?<![^ (])(?P<number>\d+(?:\.\d+)?)(?P<noun> [a-z]+)?
 _PER_SECOND = re.compile(r"\dk?(?: [a-z]+)?/s\b")
 
 
-@dataclass(frozen=True, slots=True)
-class Block:
+class Block(Struct, frozen=True):
     """What a report says about one edit. Advice and notes have only a `title`.
 
     It is about `edits`, `cautions` and `components` (by system and name), so no other line repeats these.

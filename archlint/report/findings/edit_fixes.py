@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 
+from msgspec import Struct
+
 from archlint.common.phrases import lower_first, with_full_stop
-from archlint.common.records import dataclass
 from archlint.engine.findings.grouping import kind_of_fix
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.needed_ignores import NeededIgnore, merge_ignores
@@ -24,8 +25,7 @@ _LOAD_SUBJECTS = ("peak load", "capacity")
 _LASTING_HARMS = ("irreversible", "data-loss")
 
 
-@dataclass(frozen=True, slots=True)
-class Item:
+class Item(Struct, frozen=True):
     """A paragraph of a block, with the colour of its `role`. A nested one belongs to the item before it.
 
     `to_paste` is one line for the user's files, and `snippet` are several. Neither is ever wrapped.

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from msgspec import Struct
+
 from archlint.common.phrases import upper_first
-from archlint.common.records import dataclass
 from archlint.fix import Precaution, distinct_precautions, join_alternatives, with_cautions
 lazy from archlint.engine.findings.results import ReportedAlternative, ReportedFinding
 
@@ -11,8 +12,7 @@ CHOOSE_ONE = "Fix: (choose one)"
 """It starts like a single fix, so searching a log for `Fix:` finds both."""
 
 
-@dataclass(frozen=True, slots=True)
-class Choice:
+class Choice(Struct, frozen=True):
     text: str
     precautions: tuple[Precaution, ...] = ()
     is_revert: bool = False

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.report.analysis.availability import RoundedAvailability, nines
 from archlint.report.analysis.slo_results import UNKNOWN, rounded_at_slas, rounded_estimate, windows_met_text
 lazy from archlint.queries.bottlenecks import CapacityLimit
@@ -13,8 +15,7 @@ lazy from archlint.queries.changes import FlowChange, FlowSummary
 FLOWS = 20
 
 
-@dataclass(frozen=True, slots=True)
-class _Column:
+class _Column(Struct, frozen=True):
     """A column of values. `blank` is shown for a revision that lacks the value."""
 
     head: str
@@ -23,14 +24,12 @@ class _Column:
     is_shown_unchanged: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class _Cell:
+class _Cell(Struct, frozen=True):
     text: str = ""
     is_changed: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class _Row:
+class _Row(Struct, frozen=True):
     flow: str
     cells: Mapping[_Column, _Cell]
 

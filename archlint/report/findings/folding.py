@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Container, Hashable, Iterable, Sequence
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.phrases import first_few, listed
-from archlint.common.records import dataclass, replace
 from archlint.engine.findings.grouping import cause_key, kind_of_fix, similarity_key
 from archlint.engine.reporting.causes import distinct_findings, is_source_line_cause, shared_value_cause
 from archlint.manifest.field_paths import item_of
@@ -23,8 +25,7 @@ MOST_PLACES = 20
 """How many further places of a repeated mistake the `text` format lists."""
 
 
-@dataclass(frozen=True, slots=True)
-class Fold:
+class Fold(Struct, frozen=True):
     """A finding that is shown, and the findings with the same cause that it represents."""
 
     finding: ReportedFinding

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import filterfalse
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import counted, listed, listed_names
-from archlint.common.records import replace
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity

@@ -9,7 +9,8 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.exit_codes import fails_as_unchecked
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.report.findings.changed_files import unchecked_file_line
@@ -27,8 +28,7 @@ _NEVER_XML = re.compile("[\ud800-\udfff\ufffe\uffff]")
 """Characters that XML 1.0 cannot hold, even as a reference. `visible` has already escaped the control characters."""
 
 
-@dataclass(frozen=True, slots=True)
-class _Suite:
+class _Suite(Struct, frozen=True):
     name: str
     cases: list[str]
     failures: int = 0

@@ -6,8 +6,9 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import listed, listed_names
-from archlint.common.records import replace
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.results import MissingFields, Report
 from archlint.knowledge.subjects import subjects_by_field

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.questions.ranking import rounds_of
 from archlint.knowledge.questions import shared_questions
 from archlint.manifest.field_paths import component_of, field_of, parent_of
@@ -24,8 +25,7 @@ _MOST_ANSWERS = 15
 _LEAST_ROOM = FEWEST_QUESTIONS * (_QUESTION_SIZE + _FEWEST_ANSWERS)
 
 
-@dataclass(frozen=True, slots=True)
-class ShownQuestions:
+class ShownQuestions(Struct, frozen=True):
     """The questions of a screen. Each of the `groups` is asked as one question, with up to `most_answers` lines.
 
     `left` counts the groups that are known not to fit. `waits_for_fix` means that findings hold back a question.

@@ -5,8 +5,9 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterable, Iterator, Sequence
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import counted
-from archlint.common.records import replace
 from archlint.engine.findings.results import LIVE_MANIFEST, Question, Report
 from archlint.files.discovery import STANDARD_INPUT
 from archlint.knowledge.questions import shared_questions

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.registry.documentation import page_of
 from archlint.plugin import Check, Severity
 from archlint.report.pages.explanation import explanation_of, explanation_of_error, render_explanation
@@ -35,8 +36,7 @@ _FAMILIES = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class ToolComponents:
+class ToolComponents(Struct, frozen=True):
     """The SARIF tool components: the driver, then each distribution of plug-ins.
 
     `places` has the index of the component and the index of the rule for each code.

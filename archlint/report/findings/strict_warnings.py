@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 
+from msgspec.structs import replace
+
 from archlint.common.phrases import listed_fields
-from archlint.common.records import replace
 from archlint.engine.findings.needed_ignores import merge_ignores
 from archlint.engine.findings.results import FindingRemark, MissingFields, Report, ReportedFinding
 lazy from archlint.engine.reporting.causes import recount_findings

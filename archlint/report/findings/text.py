@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.exit_codes import fails_run
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import INFO
@@ -44,8 +45,7 @@ _HEADER_SIZE = 3
 _MOST_OVERFLOW = 8
 
 
-@dataclass(frozen=True, slots=True)
-class _Selection:
+class _Selection(Struct, frozen=True):
     """The findings that are shown whole, and those that get one line."""
 
     whole: Sequence[ReportedFinding]

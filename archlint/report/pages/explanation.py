@@ -7,9 +7,11 @@ import json
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.protections.listing import protections_of
 from archlint.analysis.protections.model import Condition, Protection
-from archlint.common.records import dataclass, replace
 from archlint.engine.registry.documentation import Page, page_of
 from archlint.engine.registry.selection import core_selectors
 from archlint.report.pages.prose import fitted_lines
@@ -29,8 +31,7 @@ _Part = Callable[[str, str], list[str]]
 """A function that returns the lines of a heading and its text."""
 
 
-@dataclass(frozen=True, slots=True)
-class Explanation:
+class Explanation(Struct, frozen=True):
     """The page of a topic. `properties` are short facts by label, `sections` is prose by heading; none is empty.
 
     `item` is the page as JSON, with different fields for each kind. `source` is a page written in Markdown, which is

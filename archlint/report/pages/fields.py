@@ -8,8 +8,9 @@ from functools import cache
 from importlib.resources import files
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.common.phrases import listed
-from archlint.common.records import dataclass
 from archlint.manifest.fast_path.compiled import SHORT_FORMS
 from archlint.manifest.text.short_forms import OR_SHORT
 
@@ -54,8 +55,7 @@ _KINDS = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class DocumentedField:
+class DocumentedField(Struct, frozen=True):
     """A field of a manifest. `route` has `*` for names and list items; `parts` are the fields below it.
 
     `holder` is the definition in the schema that has the field, and empty for a section.

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.queries.recovery.step import LOGS, ON_CALL, RecoveryStep
 from archlint.queries.runbook.advice import NO_HASTE
 from archlint.queries.runbook.model import DiagnosticQuery, RunbookLine, RunbookPage

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.engine.registry.documentation import page_of
 from archlint.knowledge.problems.building import problems
 from archlint.knowledge.problems.errors import common_errors_in
@@ -29,8 +30,7 @@ _SYNONYMS = {"client": "connection", "saturated": "full", "rejected": "refused"}
 _VERB_ENDING = re.compile(r"(?<=...)(?:ing|ed|e)$")
 
 
-@dataclass(frozen=True, slots=True)
-class SymptomMatch:
+class SymptomMatch(Struct, frozen=True):
     """A page that matches a symptom. `name` is its topic for `explain`, and `says` is the matching line.
 
     `is_own` is false for a service that runs another technology.

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.knowledge.synonyms import Synonym, synonyms
 from archlint.manifest.spelling import letters
 from archlint.report.pages.explanation import Explanation

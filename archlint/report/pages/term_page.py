@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.registry.documentation import page_of
 from archlint.report.pages.explanation import Explanation, render_explanation
 from archlint.report.pages.prose import bullets, paragraph

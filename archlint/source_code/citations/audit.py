@@ -7,7 +7,9 @@ from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.files.boundary import GIT, root_of
 from archlint.files.checkout import Checkout
 from archlint.files.errors import UsageError
@@ -31,8 +33,7 @@ from archlint.source_code.citations.watched_edits import is_harmless
 lazy from archlint.source_code.citations.verification import Verification
 
 
-@dataclass(frozen=True, slots=True)
-class AuditedCitation:
+class AuditedCitation(Struct, frozen=True):
     """What has become of the code of a citation. With `is_updated`, it only changed together with its value."""
 
     value: CitedValue

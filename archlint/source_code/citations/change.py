@@ -8,7 +8,8 @@ from collections.abc import Iterator, Sequence
 from functools import cache, cached_property, lru_cache, partial
 from itertools import product
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.files.discovery import Source, may_cite_code
 from archlint.files.gitignore import Rules
 from archlint.files.revision import Difference, Revision

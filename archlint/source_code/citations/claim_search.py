@@ -6,7 +6,9 @@ from collections.abc import Iterable, Sequence
 from functools import cached_property
 from math import inf
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.manifest.citations import CitedValue
 from archlint.manifest.grammar import DURATIONS
 from archlint.source_code.budget import trace_cache
@@ -37,8 +39,7 @@ _MAX_SEARCHED_DEFINITIONS = 30
 _CLEAR_ENOUGH = 2
 
 
-@dataclass(frozen=True, slots=True)
-class FoundClaim:
+class FoundClaim(Struct, frozen=True):
     """Where a value is. Several `queries` make it ambiguous. With `is_guess`, the cited lines point elsewhere.
 
     `rivals` are less likely matches, which an outdated fingerprint may have meant.

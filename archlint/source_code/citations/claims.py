@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.grammars import grammar_of
 from archlint.manifest.citations import CitedValue
 from archlint.manifest.grammar import DURATIONS
@@ -19,8 +20,7 @@ SAFEGUARDS = ("idempotency", "dedupe", "guard")
 _NAMING_FIELDS = ("key", "by")
 
 
-@dataclass(frozen=True, slots=True)
-class CodeClaim:
+class CodeClaim(Struct, frozen=True):
     """A value at `path` that a reader can look for. If it `is_main`, it is what the citation is for."""
 
     kind: Literal["key", "guard", "number"]

@@ -6,7 +6,8 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from functools import cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.languages import language_of
 from archlint.source_code.citations.alignment import Alignment
 from archlint.source_code.citations.snapshots import Snapshot
@@ -18,8 +19,7 @@ _DISTINCTIVE_TOKENS = 9
 _BRACKETS = str.maketrans("", "", "(){}")
 
 
-@dataclass(frozen=True, slots=True)
-class FollowedSpan:
+class FollowedSpan(Struct, frozen=True):
     """What becomes of the span `old`. `new` is None if it is gone, and `file` is then where it would be.
 
     `alignment` pairs the lines around it. There is none if the code is the same, or `file` has a problem.

@@ -6,7 +6,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from enum import Enum, auto
 from functools import cache, cached_property
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.files.errors import UsageError
 from archlint.files.log import debug
 from archlint.knowledge.languages import language_of
@@ -44,8 +46,7 @@ class LostReason(Enum):
     """No code has its fingerprint."""
 
 
-@dataclass(frozen=True, slots=True)
-class OriginalCode:
+class OriginalCode(Struct, frozen=True):
     """The code that a citation meant in `commit`. Without a commit, that is today's code."""
 
     span: CodeSpan
@@ -54,8 +55,7 @@ class OriginalCode:
     """No code has the citation's fingerprint, so this is the code at its lines."""
 
 
-@dataclass(frozen=True, slots=True)
-class Timeline:
+class Timeline(Struct, frozen=True):
     """The files of a revision, and the commits that lead to it. `tips` is empty without git.
 
     `changed_since` lists the paths that code of a commit may have moved to. The commit may be "" for unknown.

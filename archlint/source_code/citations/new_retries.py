@@ -7,7 +7,8 @@ from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, S
 from functools import cache
 from typing import NamedTuple
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.files.log import debug
 from archlint.knowledge.languages import is_source_code
 from archlint.source_code.citations.pairing import unpaired

@@ -8,7 +8,8 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.languages import TIME_SCALES
 from archlint.knowledge.words import word_list
 from archlint.manifest.grammar import DURATIONS
@@ -36,8 +37,7 @@ class _Literal(NamedTuple):
     line: int
 
 
-@dataclass(frozen=True, slots=True)
-class DeclaredNumber:
+class DeclaredNumber(Struct, frozen=True):
     """The number of the manifest field at `path`, and the unit that follows it there."""
 
     path: Path
@@ -45,8 +45,7 @@ class DeclaredNumber:
     unit: str
 
 
-@dataclass(frozen=True, slots=True)
-class Replacement:
+class Replacement(Struct, frozen=True):
     """A declared number that changes in code from `before` to `after`, on `line` (from 0) of the new file.
 
     `value` is what the manifest would have to say. `words` are the names around the number.

@@ -6,7 +6,8 @@ import re
 from collections.abc import Iterable
 from functools import cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.languages import language_of
 from archlint.knowledge.words import word_set
 
@@ -26,8 +27,7 @@ _JAVA_PACKAGES = re.compile(r"(?:^|/)(?:src/main/(?:java|kotlin)|com|org)/")
 _FRONT_END_SUFFIXES = (".jsx", ".tsx")
 
 
-@dataclass(frozen=True, slots=True)
-class ProductionCode:
+class ProductionCode(Struct, frozen=True):
     """The paths of code that runs in production. The `cited_folders` count, although their names suggest otherwise."""
 
     cited_folders: frozenset[str] = frozenset()

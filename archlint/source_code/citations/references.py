@@ -7,7 +7,8 @@ from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
 from typing import NamedTuple
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.knowledge.words import word_set
 from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.claims import claims_of, declared_key

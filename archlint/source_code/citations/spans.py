@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 import zlib
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.manifest.citations import CodeCitation
 from archlint.source_code.citations.source_files import CodeFile, decorators_start
 
@@ -18,8 +19,7 @@ _FINGERPRINT_MASK = 0xFFFFFF
 _MAX_COMPARED_RUNS = 1_000_000
 
 
-@dataclass(frozen=True, slots=True)
-class CodeSpan:
+class CodeSpan(Struct, frozen=True):
     """Code in these `lines` of a file. If a formatter has joined it with its neighbours, the lines have more."""
 
     file: CodeFile

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.manifest.citations import CitedValue
 from archlint.manifest.text.problems import Path
 from archlint.source_code.citations.following import FollowedSpan, Follower
@@ -13,8 +15,7 @@ from archlint.source_code.citations.source_files import CodeFile
 from archlint.source_code.citations.spans import CodeSpan, span_of
 
 
-@dataclass(frozen=True, slots=True)
-class CodeVerdict:
+class CodeVerdict(Struct, frozen=True):
     """What has happened to the value at `path`. Without a `happening`, it still holds.
 
     `span` is where the value is now, `evidence` is the code that shows the happening, and `target` is the path and
@@ -34,8 +35,7 @@ class CodeVerdict:
     is_about_other_use: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class EditedCitation:
+class EditedCitation(Struct, frozen=True):
     """Cited code that the change edits. `cited` is that code as it was when the citation was written.
 
     With `is_related`, the code isn't the cited line, but the value depends on it. If it `is_indirect`, its edit may
@@ -62,8 +62,7 @@ class EditedCitation:
         return (self.verdict.evidence if self.verdict else None) or self.followed.new
 
 
-@dataclass(frozen=True, slots=True)
-class UnlocatedCitation:
+class UnlocatedCitation(Struct, frozen=True):
     """A citation whose `file` changes, while it isn't known which code it means."""
 
     value: CitedValue

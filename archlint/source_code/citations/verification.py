@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.manifest.citations import CitedValue
 from archlint.manifest.grammar import DURATIONS
 from archlint.manifest.text.credentials import names_a_secret
@@ -25,8 +27,7 @@ from archlint.source_code.verifier import CodeQuery, Verifier
 _NOUNS = {"key": "key", "guard": "check", "number": "number"}
 
 
-@dataclass(frozen=True, slots=True)
-class Verification:
+class Verification(Struct, frozen=True):
     """Whether a value `holds` in the code at `span`, or which `fault` contradicts it.
 
     `has_changed` means that an edit since it was cited needed a review. It `is_current` if nothing is left to check.

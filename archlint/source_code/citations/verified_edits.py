@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.manifest.citations import CitedValue
 from archlint.source_code.citations.claim_search import ClaimFinder, readers_for, verifier_of
 from archlint.source_code.citations.claims import claims_of, shows_other_values

@@ -6,7 +6,9 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import pairwise, takewhile
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.source_code.budget import TRACE_STEPS, limited_to, spend, trace_cache
 from archlint.source_code.readers.outcomes import EditOutcome, Happening, Standing
 from archlint.source_code.tracing.calls import is_building, is_computing, is_sending
@@ -23,8 +25,7 @@ _REQUEST_KEYS = frozenset({"url", "method", "headers", "json"})
 _HEADER_LINE = re.compile(r"(\w+(?:-\w+)+): ?(.*)")
 
 
-@dataclass(frozen=True, slots=True)
-class PassedValue:
+class PassedValue(Struct, frozen=True):
     """A `value` that `holder` sets if `condition` is true. `labels` are its name and those of the mappings around it.
 
     A positional argument is named after its callee. `detours` name the unknown code that it has passed through.

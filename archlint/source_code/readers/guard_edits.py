@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.source_code.readers.checks import DuplicateCheck, possible_results
 from archlint.source_code.readers.crossings import Crossings
 from archlint.source_code.readers.locks import LockEdit, lock_words

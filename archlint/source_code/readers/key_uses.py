@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Container, Hashable, Iterator, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.source_code.readers.markers import is_claim, may_write, meaning_of
 from archlint.source_code.readers.matching import TracePair, paired, terms_in
 from archlint.source_code.readers.outcomes import CodeReading, EditOutcome, Happening, Standing
@@ -190,8 +191,7 @@ def _feeds(ingredients: Sequence[Term], write: Step, trace: CodeTrace) -> list[S
     return feeds
 
 
-@dataclass(frozen=True, slots=True)
-class _KeySources:
+class _KeySources(Struct, frozen=True):
     """The spellings of the `objects` and local `buffers` that a key is read from, and the names of its `fields`."""
 
     objects: set[int]

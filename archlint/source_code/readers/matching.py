@@ -6,7 +6,8 @@ from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from functools import cached_property
 from itertools import islice, product
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.source_code.budget import spend, trace_cache
 from archlint.source_code.readers.outcomes import EditOutcome, Happening, Standing, worst_of
 from archlint.source_code.readers.quantities import quantity_of

@@ -5,7 +5,9 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Container, Iterator, Sequence
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.knowledge.languages import TIME_SCALES
 from archlint.source_code.readers.arguments import (
     PassedValue,
@@ -37,8 +39,7 @@ from archlint.source_code.tracing.trace import CodeTrace, Step
 from archlint.source_code.vocabulary import has_word, is_named, plain, time_units, words_in
 
 
-@dataclass(frozen=True, slots=True)
-class NumberReader:
+class NumberReader(Struct, frozen=True):
     """Looks for a number that is `declared`, in seconds if it `is_duration`. `signs` are parts of its typical names.
 
     With `counts_first_attempt`, 3 retries in code are 4. With `may_differ`, the only number with such a name on the

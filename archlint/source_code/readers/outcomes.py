@@ -6,7 +6,8 @@ from collections.abc import Callable, Container, Sequence
 from enum import Enum, IntEnum, StrEnum, auto
 from typing import Protocol
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 lazy from archlint.source_code.tracing.terms import CodeLine, Term
 lazy from archlint.source_code.tracing.trace import CodeTrace, Step
 
@@ -66,8 +67,7 @@ class Extent(Enum):
     """It is the same for the call's own retries, but new each time that the function runs."""
 
 
-@dataclass(frozen=True, slots=True)
-class EditOutcome:
+class EditOutcome(Struct, frozen=True):
     """What another revision does to a value, which is at `place` there, if anywhere.
 
     `HOLDS` means that it holds, or that nothing relevant has changed. `lines` are where an edit may have happened, the

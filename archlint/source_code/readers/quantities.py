@@ -7,7 +7,9 @@ import operator
 import re
 from collections.abc import Callable, Sequence
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.source_code.budget import trace_cache
 from archlint.source_code.tracing.calls import is_call_named
 from archlint.source_code.tracing.terms import CALLS, Term
@@ -25,8 +27,7 @@ _ARITHMETIC: dict[str, Callable[[float, float], float]] = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class CodeQuantity:
+class CodeQuantity(Struct, frozen=True):
     """A number, in seconds if it `is_duration`. With `is_default`, a variable or a caller may override it."""
 
     value: float

@@ -6,7 +6,9 @@ import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.signs import has_retry_loop
 from archlint.source_code.syntax.codebase import NameUse
@@ -23,8 +25,7 @@ _JUMPS = frozenset({"return", "break", "continue", "next", "throw", "raise", "go
 _CAUGHT = Term("name", "error")
 
 
-@dataclass(frozen=True, slots=True)
-class Throw:
+class Throw(Struct, frozen=True):
     """An error that is raised if `condition` is true, before the step `order`."""
 
     value: Term
@@ -34,8 +35,7 @@ class Throw:
     tries: tuple[TryBlock, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class CatchClause:
+class CatchClause(Struct, frozen=True):
     """A handler for these classes, or for all if there are none. `raised` is its test in the trace."""
 
     classes: frozenset[str]
@@ -52,8 +52,7 @@ class TryBlock:
         self.cleanup: list[Step] = []
 
 
-@dataclass(frozen=True, slots=True)
-class NextRound:
+class NextRound(Struct, frozen=True):
     """A loop runs again if its body `continues` and its `test` is true. `is_named` if its head mentions attempts."""
 
     continues: Condition

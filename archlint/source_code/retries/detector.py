@@ -6,7 +6,9 @@ from collections.abc import Collection, Iterator
 from enum import StrEnum
 from itertools import chain
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.knowledge.retries import PaymentProvider
 from archlint.source_code.budget import RunBudget
 from archlint.source_code.retries.application import ApplicationCode
@@ -47,8 +49,7 @@ class Doubt(StrEnum):
     OPTION = "job-option"
 
 
-@dataclass(frozen=True, slots=True)
-class RetriedWrite:
+class RetriedWrite(Struct, frozen=True):
     """A call at `place` in `function`, which the job or function `unit` repeats.
 
     `does` describes a payment, and is empty for another write. `renewed_at` is where its key gets a new value in each
@@ -74,8 +75,7 @@ class RetriedWrite:
     options: tuple[JobOption, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class RetriedWrites:
+class RetriedWrites(Struct, frozen=True):
     """The `writes` that were found, and the definitions that can't be parsed or are too complex to follow.
 
     The `doubtful` ones may be protected, so they only need a review. `in_jobs` are the writes that would be duplicated

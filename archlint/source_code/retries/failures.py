@@ -6,7 +6,9 @@ import re
 from collections.abc import Iterator, Sequence
 from functools import cache, reduce
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.knowledge.languages import language_of
 from archlint.knowledge.retries import ErrorCause, retry_facts
 from archlint.source_code.readers.stability import is_stored
@@ -23,8 +25,7 @@ _ANY_ERROR = frozenset({"Exception", "BaseException", "StandardError", "Throwabl
 _HTTP = "http"
 
 
-@dataclass(frozen=True, slots=True)
-class AttemptFailure:
+class AttemptFailure(Struct, frozen=True):
     """An error of `call`, at the step `order` on the path `condition`. `names` are its classes and codes.
 
     It `is_returned` as a value or a status code, and otherwise thrown into `tries`, from inside `scopes`. On its way to

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import reduce
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.source_code.retries.attempts import AttemptTracer, CatchClause, Throw, TryBlock, class_names
 from archlint.source_code.retries.failures import AttemptFailure, known_after, returns_errors, thrown_classes
 from archlint.source_code.retries.rules import ErrorFilter, RetryRule

@@ -7,7 +7,9 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.knowledge.retries import RetryLibrary
 from archlint.source_code.readers.quantities import quantity_of
 from archlint.source_code.retries.application import ApplicationCode
@@ -20,8 +22,7 @@ from archlint.source_code.tracing.conditions import ALWAYS, NEVER, Condition
 from archlint.source_code.tracing.terms import LITERALS, NOTHING, SELF, CodeLine, Term
 
 
-@dataclass(frozen=True, slots=True)
-class ErrorFilter:
+class ErrorFilter(Struct, frozen=True):
     """Selects the errors of these classes, or of all if there are none, for which `condition` is true."""
 
     classes: frozenset[str] = frozenset()
@@ -31,8 +32,7 @@ class ErrorFilter:
 ALL_ERRORS = (ErrorFilter(),)
 
 
-@dataclass(frozen=True, slots=True)
-class RetryRule:
+class RetryRule(Struct, frozen=True):
     """Repeats the code in `scope`, or else the whole trace.
 
     It does so after `errors` that leave that code and aren't `excluded`, and whenever `again` is true. If a call asks

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.failures import AttemptFailure
 from archlint.source_code.retries.payments import provider_of
@@ -47,8 +48,7 @@ def failed_attempts(
         yield FailedAttempt(write, failure, rule, tracer, path, ran)
 
 
-@dataclass(frozen=True, slots=True)
-class FailedAttempt:
+class FailedAttempt(Struct, frozen=True):
     """An attempt on one `path`, which runs the `steps`, makes a `write` and has a `failure`. The `rule` repeats it."""
 
     write: Step

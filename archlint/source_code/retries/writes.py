@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import lru_cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.retries import PaymentMethod, PaymentProvider
 from archlint.source_code.readers.arguments import PassedValue, chain_end, values_reaching
 from archlint.source_code.readers.sent_key import SentKey, is_empty, is_free_data, main_key
@@ -27,8 +28,7 @@ from archlint.source_code.tracing.trace import CodeTrace, Step
 from archlint.source_code.vocabulary import has_part, has_verb, has_word, is_named, plain
 
 
-@dataclass(frozen=True, slots=True)
-class TracedWrite:
+class TracedWrite(Struct, frozen=True):
     """A write, with the `key` that it sends. Without one, it is a `payment` that certainly has none.
 
     It `is_doubtful` if a second one may change nothing.

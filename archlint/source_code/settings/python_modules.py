@@ -8,7 +8,8 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from functools import cached_property, lru_cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment
 from archlint.source_code.settings.code_text import CodeText, statements_of
@@ -28,8 +29,7 @@ _CHANGES_A_SESSION = re.compile(r"\.mount\(|\.(?:request|send) =")
 _NOT_DEPLOYED = re.compile("dev|test|local|staging", re.IGNORECASE)
 
 
-@dataclass(frozen=True, slots=True)
-class Settings:
+class Settings(Struct, frozen=True):
     """A settings class, an instance of it, or a function that returns one."""
 
     fields: Mapping[str, Evaluated]

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin
 
 CORES = "x0cores0x"
@@ -14,27 +15,23 @@ ANY_KEY = UNKNOWN_TEXT
 """A mapping has this key if it spreads one that can't be evaluated. It stands for each key that isn't listed."""
 
 
-@dataclass(frozen=True, slots=True)
-class Cores:
+class Cores(Struct, frozen=True):
     """A count for each processor of the node. A small constant that is added to it is ignored."""
 
     factor: float = 1
 
 
-@dataclass(frozen=True, slots=True)
-class Seconds:
+class Seconds(Struct, frozen=True):
     amount: float
 
 
-@dataclass(frozen=True, slots=True)
-class Name:
+class Name(Struct, frozen=True):
     """A module, class or function by its dotted name."""
 
     dotted: str
 
 
-@dataclass(frozen=True, slots=True)
-class Evaluated:
+class Evaluated(Struct, frozen=True):
     """A plain value, or a dict or list of `Evaluated`. `origin` is that of the variable or key that gave it."""
 
     value: Any = UNKNOWN

@@ -7,7 +7,8 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.grammars import grammar_of
 from archlint.knowledge.languages import language_of
 from archlint.source_code.syntax.exports import ImportedName
@@ -23,8 +24,7 @@ _MAX_DROPPED_FOLDERS = 3
 _MAX_SEARCHED_FILES = 200
 
 
-@dataclass(frozen=True, slots=True)
-class NameUse:
+class NameUse(Struct, frozen=True):
     """A `name` that is used in the class `owner` of the file at `path`. `qualifier` is the name before its dot."""
 
     path: str

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 
 class UnverifiableError(Exception):
@@ -24,8 +24,7 @@ UNVERIFIABLE = (UnverifiableError, RecursionError)
 """Readers follow terms recursively, so very deep nesting also ends them."""
 
 
-@dataclass(frozen=True, slots=True, eq=False)
-class SyntaxNode:
+class SyntaxNode(Struct, frozen=True, eq=False):
     """A construct that starts on `line`, counted from 0, and at the byte `start`. A missing child is `EMPTY`.
 
     kind                          name         children

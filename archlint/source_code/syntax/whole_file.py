@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from functools import cached_property
 
+from msgspec.structs import replace
 from tree_sitter import Node
 
-from archlint.common.records import replace
 from archlint.knowledge.grammars import Grammar, roles_of
 from archlint.source_code.syntax.lowering import Lowering, field_of, text_of, unparsed
 from archlint.source_code.syntax.nodes import SyntaxNode

@@ -6,7 +6,8 @@ from collections import defaultdict
 from collections.abc import Iterable
 from functools import cache, cached_property, reduce
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.source_code.syntax.codebase import Codebase, NameUse
 from archlint.source_code.syntax.modules import CodeDefinition
 from archlint.source_code.syntax.nodes import SyntaxNode
@@ -21,8 +22,7 @@ _TRUTHY = ("true", "1", "OK")
 """What a successful claim returns: a flag, a count of rows, or Redis's reply."""
 
 
-@dataclass(frozen=True, slots=True, eq=False)
-class Step:
+class Step(Struct, frozen=True, eq=False):
     """A call into unknown code, or an assignment to a member of `owner`, whose `term` is then a pair.
 
     It happens if `condition` is true. `order` is its position in the trace. A statement's result isn't used.
@@ -35,8 +35,7 @@ class Step:
     is_statement: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Branch:
+class Branch(Struct, frozen=True):
     """An `if` or a `catch`, which is taken if `condition` is true. `lines` are those of its test and its exits.
 
     If it is in a helper, `calls` are the lines that led there.

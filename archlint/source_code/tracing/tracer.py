@@ -6,7 +6,8 @@ import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.source_code.budget import TRACE_STEPS, limited_to
 from archlint.source_code.merges import merge_named
 from archlint.source_code.syntax.codebase import Codebase, NameUse
@@ -32,8 +33,7 @@ _OPTIONS = ("collection", "pair")
 _COMPARISONS = ("<", "<=", ">", ">=", "==")
 
 
-@dataclass(frozen=True, slots=True)
-class Closure:
+class Closure(Struct, frozen=True):
     node: SyntaxNode
     frame: CallFrame
 

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from itertools import islice
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cycles import Cycle, further_cycles
 from archlint.checks.fixes.alternatives import listed_changes, quoted_on_each
-from archlint.common.records import replace
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

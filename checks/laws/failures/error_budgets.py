@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from typing import Any
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.budget_owners import spent
 from archlint.analysis.availability.changes import QUANTITIES, Change, classes_of, detection_time
@@ -16,7 +18,6 @@ from archlint.checks.fixes.alternatives import with_alternative
 from archlint.checks.fixes.redundancy import advise_redundancy, needs_another_mode
 from archlint.checks.laws.failures.end_to_end import promises_something, safe_release
 from archlint.common.phrases import listed_names
-from archlint.common.records import dataclass
 from archlint.common.time_units import YEAR
 from archlint.fix import joined
 from archlint.plugin import (
@@ -220,8 +221,7 @@ def _clears_of_change(change: Change, exposure: float) -> tuple[Clear, ...]:
     )
 
 
-@dataclass(frozen=True, slots=True)
-class Repair:
+class Repair(Struct, frozen=True):
     """The times of one manual recovery, in seconds. An unset time is None and counts as 0."""
 
     detection: float | None

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.survival import election_of
 from archlint.analysis.formulas.thresholds import exceeds, fewest
@@ -15,7 +17,6 @@ from archlint.analysis.usage.node_pools import Room, most_nodes, nodes_with_room
 from archlint.analysis.usage.resources import usages
 from archlint.analysis.usage.survivors import copies_in_zones, has_host_per_zone
 from archlint.checks.fixes.node_counts import edit_nodes
-from archlint.common.records import replace
 from archlint.fix import named_edit
 from archlint.plugin import (
     INFO,

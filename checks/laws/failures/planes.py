@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.planes import Crossing, is_control, recovery_of
 from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.replication.failover import coordinates
-from archlint.common.records import replace
 from archlint.plugin import (
     INFO,
     WARNING,

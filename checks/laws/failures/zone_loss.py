@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.zone_capacity import ZoneLoss
 from archlint.analysis.evidence import of_control
@@ -13,7 +15,6 @@ from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.resources import shortages
 from archlint.analysis.usage.survivors import ONE_INSTANCE, Scenario, ZonesDown
 from archlint.checks.fixes.replica_counts import edit_instances
-from archlint.common.records import replace
 from archlint.plugin import (
     INFO,
     WARNING,

@@ -5,6 +5,9 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_up
 from archlint.analysis.load.consumers import CatchUp, active_consumers, rate_in_group
@@ -28,7 +31,6 @@ from archlint.analysis.work_outages import arrival_rate, catch_up_after_outage, 
 from archlint.checks.findings.nominal_exposure import nominal_evidence
 from archlint.checks.fixes.alternatives import with_step_in_each
 from archlint.checks.fixes.replica_counts import add_consumers
-from archlint.common.records import dataclass, replace
 from archlint.fix import in_lower_case
 from archlint.plugin import (
     INFO,
@@ -337,8 +339,7 @@ def _catch_up_finding(
     return None
 
 
-@dataclass(frozen=True, slots=True)
-class _Outage:
+class _Outage(Struct, frozen=True):
     """An outage of the consumers, with the text and evidence that findings share.
 
     `bottleneck` is a dependency that limits how fast they catch up, if any.

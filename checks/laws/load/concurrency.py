@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
 from archlint.analysis.cascades.held_slots import fills_its_bulkhead, holds_a_slot, is_held_apart, requests_publishing
@@ -22,7 +24,6 @@ from archlint.analysis.values import stated as value_of
 from archlint.checks.findings.counts import show_all
 from archlint.checks.fixes.outboxes import advise_outbox
 from archlint.checks.fixes.timeouts import healthy_calls_must_fit, timeout_advice
-from archlint.common.records import replace
 from archlint.fix import joined
 from archlint.plugin import (
     ERROR,

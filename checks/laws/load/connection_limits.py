@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR
 from archlint.analysis.limits.connection_growth import Crowded, crowded, limit_or_default
@@ -24,7 +26,6 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import server_of
 from archlint.checks.fixes.pool_sizes import MAX_NAMED, add_pooler, fewer_connections, least_size, takes_a_pooler
 from archlint.checks.fixes.purposes import WITHIN_CONNECTION_LIMIT
-from archlint.common.records import replace
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from dataclasses import dataclass  # noqa: TID251
+
+from msgspec import Struct
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, quotient, round_down
@@ -13,7 +16,6 @@ from archlint.analysis.technology import does
 from archlint.analysis.timing.balancers import as_balancer
 from archlint.analysis.timing.proxies import idle_timeout
 from archlint.analysis.timing.retry_policy import is_retried, retried_on
-from archlint.common.records import dataclass
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -184,8 +186,7 @@ FORWARDING_KINDS = frozenset({"backbone", "firewall", "nat", "resolver", "vpn"})
 """Kinds of networks that track a connection between others and open none."""
 
 
-@dataclass(frozen=True, slots=True)
-class _Connection:
+class _Connection(Struct, frozen=True):
     """The two ends of one connection, with their idle timeouts in seconds."""
 
     client: Element

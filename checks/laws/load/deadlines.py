@@ -6,6 +6,8 @@ import math
 from collections.abc import Iterable, Iterator
 from itertools import islice
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_down
 from archlint.analysis.load.instances import estimated_rate, fewest, greatest
@@ -27,7 +29,6 @@ from archlint.analysis.timing.slow_targets import TooLong, Work, rounds, time_he
 from archlint.checks.findings.harms import NARROW
 from archlint.checks.fixes.alternatives import passed_deadline
 from archlint.checks.fixes.timeouts import timeout_advice
-from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.fallback_load import TakenOver, taken_over
 from archlint.analysis.cascades.limits import Use
@@ -16,7 +18,6 @@ from archlint.analysis.orchestration import is_scheduled
 from archlint.checks.fixes.alternatives import advise_higher_limit, quoted_on_each
 from archlint.checks.fixes.replica_counts import scale_to
 from archlint.checks.fixes.timeouts import with_margin
-from archlint.common.records import replace
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
     ERROR,

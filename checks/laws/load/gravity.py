@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import dataclass  # noqa: TID251
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
 from archlint.analysis.geography.transfer import Moved, Transfer, replicated_by
 from archlint.analysis.requests.objectives import LATENCY_GOALS
 from archlint.checks.findings.default_round_trips import with_default_round_trips
-from archlint.common.records import dataclass
 from archlint.plugin import (
     ERROR,
     INFO,

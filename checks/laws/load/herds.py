@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds, round_up
 from archlint.analysis.load.instances import is_estimated
@@ -13,7 +15,6 @@ from archlint.analysis.load.overload.surge_paths import request_edges
 from archlint.analysis.load.overload.surges import STARTING, Herd, Reached, herds_of, needed_by, reached_by
 from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.timing.retry_policy import thins_out, try_limit
-from archlint.common.records import replace
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.tail import Quantiles, field_of, one_of, slow_share
 from archlint.analysis.formulas.thresholds import at_least, exceeds
@@ -16,7 +18,6 @@ from archlint.analysis.timing.retry_policy import first_to_give_up, retries_time
 from archlint.analysis.timing.slow_targets import tries_of_slow
 from archlint.analysis.values import Known
 from archlint.checks.fixes.timeouts import timeout_advice, with_margin
-from archlint.common.records import dataclass
 from archlint.plugin import (
     WARNING,
     Call,
@@ -211,8 +212,7 @@ def _short_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
     )
 
 
-@dataclass(frozen=True, slots=True)
-class _CallSlo:
+class _CallSlo(Struct, frozen=True):
     """An availability SLO that covers a call.
 
     `budget` is the share of requests that may fail, `by` names the SLO's owner, and `share` is the share of those
@@ -252,8 +252,7 @@ def _strictest_flow_objective(call: Call) -> _CallSlo | None:
     return strictest
 
 
-@dataclass(frozen=True, slots=True)
-class _TimeoutLosses:
+class _TimeoutLosses(Struct, frozen=True):
     """Computes the share of requests that fail because of late responses. `leaves` is the calls per request."""
 
     share: float

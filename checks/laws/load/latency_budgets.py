@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import math
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.tail import (
     NAMES,
@@ -22,7 +24,6 @@ from archlint.analysis.timing.critical_path import Path
 from archlint.analysis.timing.proxies import sidecars
 from archlint.checks.findings.default_round_trips import with_default_round_trips
 from archlint.checks.fixes.async_calls import answer_is_needed
-from archlint.common.records import replace
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.queueing import littles_concurrency
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, exceeds
@@ -23,7 +25,6 @@ from archlint.analysis.timing.usual_times import slot_time_field, time_by_operat
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.findings.harms import overload_harm
 from archlint.checks.fixes.replica_counts import run_replicas
-from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     WARNING,

@@ -5,6 +5,9 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, exceeds, round_up
 from archlint.analysis.formulas.utilisation import BUSY, Station
@@ -22,7 +25,6 @@ from archlint.checks.laws.load.broker_load import (
     serves_nothing,
     states_capacity,
 )
-from archlint.common.records import dataclass, replace
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
     ERROR,
@@ -351,8 +353,7 @@ def _utilisation_clears(service: Service, station: Station, count: int, severity
         yield Clear("load.peak", peak.value, peak.text, severity)
 
 
-@dataclass(frozen=True, slots=True)
-class _LoadOfKind:
+class _LoadOfKind(Struct, frozen=True):
     """One kind of load on a whole component, such as reads: at least `load` of `capacity`.
 
     `missing` lists the unset fields.

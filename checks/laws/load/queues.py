@@ -6,6 +6,8 @@ import math
 from collections.abc import Iterator
 from typing import Any
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, Threshold, at_least, exceeds, round_down, round_up
 from archlint.analysis.limits.kept_data import grows_by
@@ -54,7 +56,6 @@ from archlint.checks.fixes.replica_counts import add_consumers, count_that_leave
 from archlint.checks.fixes.settings import quote_settings
 from archlint.checks.fixes.split_keys import with_shortfalls
 from archlint.common.phrases import upper_first
-from archlint.common.records import replace
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

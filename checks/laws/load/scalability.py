@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass  # noqa: TID251
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.scalability import Usl
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
@@ -21,7 +23,6 @@ from archlint.analysis.load.scaling import (
 from archlint.analysis.values import first_known, unless_undecided
 from archlint.checks.findings.counts import edit_count
 from archlint.checks.findings.harms import OUTAGE, overload_harm
-from archlint.common.records import dataclass
 from archlint.plugin import (
     ERROR,
     WARNING,

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.tail import (
     NAMES,
@@ -18,7 +20,6 @@ from archlint.analysis.load.overload.mitigations import hides_failures, hides_sl
 from archlint.analysis.requests.objectives import LatencyLimit
 from archlint.analysis.requests.units import restriction_of
 from archlint.checks.laws.load.latency_budgets import looser_objective_clears
-from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     INFO,

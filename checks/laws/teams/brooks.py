@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import re
+from dataclasses import dataclass  # noqa: TID251
 from functools import lru_cache
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import quotient
 from archlint.common.phrases import listed_names
-from archlint.common.records import dataclass
 from archlint.plugin import (
     INFO,
     WARNING,

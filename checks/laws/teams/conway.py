@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass  # noqa: TID251
 from itertools import groupby, islice
+
+from msgspec.structs import replace
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cycles import Cycle, cycle_through, further_cycles
 from archlint.analysis.ownership import acts_for_a_team, calls_of_teams, is_for_all_teams
 from archlint.common.phrases import listed_names
-from archlint.common.records import dataclass, replace
 from archlint.plugin import (
     INFO,
     WARNING,

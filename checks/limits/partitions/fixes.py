@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from functools import partial
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import Threshold, at_least, round_down
 from archlint.analysis.limits.comparison import Breach
@@ -37,7 +39,6 @@ from archlint.checks.limits.partitions.overloads import (
     TooFewValues,
 )
 from archlint.checks.limits.partitions.rates import BOUGHT, OF_ONE_QUEUE
-from archlint.common.records import replace
 from archlint.common.time_units import MONTH, YEAR
 from archlint.fix import as_fix, in_lower_case, manual_step
 from archlint.plugin import NONE, Cache, Component, Fix, Remedy, Topic, edit, either, given, quoted_edit, stated

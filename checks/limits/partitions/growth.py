@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec import Struct
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.forecasts import Forecast, forecast_for
@@ -21,13 +23,11 @@ from archlint.checks.fixes.shard_counts import round_shard_count
 from archlint.checks.limits.partitions.overloads import NEAR
 from archlint.checks.limits.partitions.sizes import ELASTICSEARCH, OPENSEARCH, recommended_shard_size
 from archlint.common.phrases import upper_first
-from archlint.common.records import dataclass
 from archlint.fix import manual_step
 from archlint.plugin import Component, Datastore, Evidence, Finding, Remedy, Topic, edit, given, show, stated
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class GrowingPartition:
+class GrowingPartition(Struct, frozen=True, kw_only=True):
     """The busiest partition's `demand` today and its `limit`, in `unit`. `key` is its hot key, if that decides."""
 
     component: Component

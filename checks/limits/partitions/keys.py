@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator, Sequence
 from typing import Literal
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.key_ceilings import DocumentedLane, documented_lanes
@@ -40,7 +42,6 @@ from archlint.checks.limits.partitions.overloads import (
     TooFewValues,
 )
 from archlint.checks.limits.partitions.serial_keys import hot_row, sticky_partition
-from archlint.common.records import replace
 from archlint.plugin import Component, Topic, Unknown, need
 lazy from archlint.analysis.formulas.skew import keys_for_even_partitions
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least
 from archlint.analysis.limits.key_ceilings import DocumentedLane
@@ -52,7 +54,6 @@ from archlint.checks.limits.partitions.rates import (
 )
 from archlint.checks.limits.sentences import rate_with_noun
 from archlint.common.phrases import upper_first
-from archlint.common.records import replace
 from archlint.plugin import (
     WARNING,
     Citation,

@@ -5,8 +5,9 @@ from __future__ import annotations
 import math
 from typing import Literal
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.common.records import dataclass
 from archlint.plugin import Component
 lazy from archlint.analysis.limits.comparison import Breach
 lazy from archlint.analysis.limits.stated_limits import Limit
@@ -23,8 +24,7 @@ NEAR = 0.8
 """The share of its limit above which a partition has no headroom."""
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Overload:
+class Overload(Struct, frozen=True, kw_only=True):
     """The base class for the causes of an overloaded partition, with the facts that decide the severity.
 
     - `demand` is the load on the busiest partition, and `limit` is what it can handle.
@@ -58,8 +58,7 @@ class Overload:
         return not self.fits and self.is_firm and self.is_certain and self.rise is None
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class HotPartition(Overload):
+class HotPartition(Overload, frozen=True, kw_only=True):
     """The partition of the hottest key is full: by that key alone, or `with_other_keys`.
 
     With `few_consumers`, it is the consumer of that partition which is full, and `partitions` counts the consumers.
@@ -74,8 +73,7 @@ class HotPartition(Overload):
     fullest: HotPartition | None = None
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class HotRow(Overload):
+class HotRow(Overload, frozen=True, kw_only=True):
     """Writes to the hottest key saturate its row lock, assuming that the key is a single row."""
 
     key: HotKey
@@ -83,15 +81,13 @@ class HotRow(Overload):
     may_have_many_rows: bool
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class StickyPartition(Overload):
+class StickyPartition(Overload, frozen=True, kw_only=True):
     """A `run` of keyless messages goes to one partition. `demand` and `limit` are wait times in seconds."""
 
     run: StickyRun
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class TooFewPartitions(Overload):
+class TooFewPartitions(Overload, frozen=True, kw_only=True):
     """Each partition is full, even if the keys are spread evenly. `missing` are fields that would add load."""
 
     lane: Lane
@@ -99,8 +95,7 @@ class TooFewPartitions(Overload):
     missing: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class PinnedQueue(Overload):
+class PinnedQueue(Overload, frozen=True, kw_only=True):
     """The one node or shard that serves a topic's busiest queue is full, although the `cluster` may not be.
 
     `benchmark` is the catalogue's limit, if no capacity is declared.
@@ -118,8 +113,7 @@ class PinnedQueue(Overload):
         return self.lane.load * self.spread.least
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class SkewedKey(Overload):
+class SkewedKey(Overload, frozen=True, kw_only=True):
     """No limit is known, and a key gets far more than its share of `count` partitions or consumers.
 
     `demand` and `limit` are shares of the load.
@@ -130,24 +124,21 @@ class SkewedKey(Overload):
     parts: Literal["partitions", "consumers"]
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class TooFewValues(Overload):
+class TooFewValues(Overload, frozen=True, kw_only=True):
     """A key that has `limit` values, but needs `demand` values to fill the partitions evenly."""
 
     partitions: int
     has_known_limit: bool
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class ExceededLimit(Overload):
+class ExceededLimit(Overload, frozen=True, kw_only=True):
     """A limit of the catalogue is exceeded. One change removes all of `same_cause`, which includes the `breach`."""
 
     breach: Breach
     same_cause: tuple[Breach, ...]
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class LargePartitions(Overload):
+class LargePartitions(Overload, frozen=True, kw_only=True):
     """The datastore's `total` data, divided by its `partitions`, exceeds what one partition should hold.
 
     With `shard`, the mean fits, but not the shard of the largest key. `data` is the mean of the values of a key.
@@ -160,8 +151,7 @@ class LargePartitions(Overload):
     data: KeyData | None = None
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class TooLittleHeap(Overload):
+class TooLittleHeap(Overload, frozen=True, kw_only=True):
     """A node that holds more shards (`demand`) than its `heap`, in GiB, allows (`limit`)."""
 
     heap: float

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import math
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.skew import keys_for_even_partitions
 from archlint.analysis.formulas.thresholds import exceeds, round_down, round_up
@@ -18,7 +20,6 @@ from archlint.checks.fixes.split_keys import finer_key_than, replace_key
 from archlint.checks.limits.partitions.overloads import NEAR, PinnedQueue
 from archlint.checks.limits.sentences import rate_with_noun
 from archlint.common.phrases import upper_first
-from archlint.common.records import replace
 from archlint.plugin import Evidence, Finding, Remedy, Topic, edit, either, given, quoted_edit, show, stated
 
 _MOST_PARTS = 1024

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.partitions.hot_keys import hot_key, is_split_somehow
@@ -12,7 +14,6 @@ from archlint.analysis.load.partitions.pinned_queues import Cluster, cluster_of,
 from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.technology import limits_in_plan
 from archlint.checks.limits.partitions.overloads import NEAR, PinnedQueue
-from archlint.common.records import replace
 from archlint.plugin import Component, Topic, Unknown, stated
 
 

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.comparison import Breach, Comparison
@@ -15,7 +17,6 @@ from archlint.analysis.load.partitions.lanes import Lane, stated_throughput
 from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.requests.links import is_dead_letter
 from archlint.checks.limits.partitions.overloads import NEAR, ExceededLimit, TooFewPartitions, exceeded_limit
-from archlint.common.records import replace
 from archlint.plugin import Component, NotApplicable, Topic, Unknown, given
 
 OF_ONE_KEY = frozenset(

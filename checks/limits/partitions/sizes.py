@@ -6,6 +6,8 @@ import math
 from collections.abc import Iterator
 from typing import Literal
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.partition_keys import key_of
@@ -13,7 +15,6 @@ from archlint.analysis.load.partitions.key_data import largest_shard, largest_va
 from archlint.analysis.settings.meanings import bytes_in, setting_for
 from archlint.analysis.technology import release_of, runs_on_one_of
 from archlint.checks.limits.partitions.overloads import LargePartitions, Overload, TooLittleHeap, exceeded_limit
-from archlint.common.records import replace
 from archlint.plugin import Datastore, NotApplicable, Unknown, need, stated
 
 ELASTICSEARCH = frozenset({"elasticsearch"})

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.technology import runs_on_one_of
 from archlint.checks.limits.partitions.fixes import for_large_partitions
 from archlint.checks.limits.partitions.messages import finding_of
 from archlint.checks.limits.partitions.severities import severity_of
 from archlint.checks.limits.partitions.sizes import beyond_documented_size, large_partitions
-from archlint.common.records import replace
 from archlint.plugin import ERROR, Component, Datastore, Finding, check
 
 NAMES = frozenset({"cassandra", "scylladb"})

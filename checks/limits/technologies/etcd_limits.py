@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.quorums import crashes_tolerated as crashes_survived
 from archlint.analysis.formulas.quorums import majority
@@ -12,7 +14,6 @@ from archlint.analysis.settings.configuration import size
 from archlint.analysis.technology import runs_on_one_of
 from archlint.analysis.values import Unknown
 from archlint.checks.fixes.settings import set_settings
-from archlint.common.records import replace
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

@@ -6,6 +6,8 @@ import math
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.limits.slow_answers import asked_through, flows_through, routes_of, slow_answers, slowest_answer
@@ -27,7 +29,6 @@ from archlint.analysis.timing.slow_targets import SlowTargets, time_held
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.fixes.alternatives import quoted_on_each, with_alternative
 from archlint.checks.fixes.timeouts import EXECUTION, UPSTREAM, NewTimeouts, healthy_calls_must_fit, timeout_advice
-from archlint.common.records import replace
 from archlint.fix import capitalised, manual_step
 from archlint.plugin import (
     ERROR,

@@ -5,7 +5,10 @@ from __future__ import annotations
 import datetime
 import math
 from collections.abc import Iterator
+from dataclasses import dataclass  # noqa: TID251
 from typing import Any
+
+from msgspec.structs import replace
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds, quotient
@@ -24,7 +27,6 @@ from archlint.analysis.limits.forecasts import forecast_for
 from archlint.analysis.technology import is_postgresql
 from archlint.checks.findings.forecast_evidence import forecast_evidence
 from archlint.checks.limits.counters import NEAR, Times, finding_of
-from archlint.common.records import dataclass, replace
 from archlint.common.time_units import DAY, MONTH
 from archlint.plugin import (
     ERROR,

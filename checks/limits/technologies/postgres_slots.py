@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_most, exceeds
 from archlint.analysis.limits.measures.members import change_readers
@@ -11,7 +13,6 @@ from archlint.analysis.settings.configuration import size, time
 from archlint.analysis.technology import does, is_postgresql
 from archlint.checks.fixes.wal_limits import KEPT, KEPT_SINCE, free_disk_bytes, is_too_old_for_limit, set_wal_limit
 from archlint.common.phrases import listed_names
-from archlint.common.records import replace
 from archlint.common.time_units import MINUTE
 from archlint.fix import manual_step
 from archlint.plugin import (

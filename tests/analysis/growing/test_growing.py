@@ -8,11 +8,11 @@ import random
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 from archlint.analysis.formulas.onset import crossing, onset
 from archlint.analysis.formulas.polyline import Polyline
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
-from archlint.common.records import replace
 from archlint.engine.loading import load_workspace
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request, settings_finder

@@ -4,6 +4,7 @@ import random
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 from archlint.analysis.cascades.occupancy import Demand, occupancy, occupancy_if_hanging
 from archlint.analysis.duplicates import harm
@@ -13,7 +14,6 @@ from archlint.analysis.primitives import idempotency, unsafe_writes
 from archlint.analysis.primitives.repeats import DownstreamSearch
 from archlint.analysis.requests.kinds import first_with_same_causes, may_cause
 from archlint.analysis.requests.units import NO_FLOW, causes_of
-from archlint.common.records import replace
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.system.elements import Call

@@ -11,10 +11,11 @@ from itertools import chain
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.operations.outage_timeline import timeline
-from archlint.common.records import replace
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.questions.missing_users import missing_users_of
 from archlint.engine.registration import load_registry

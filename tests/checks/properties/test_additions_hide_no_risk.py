@@ -20,9 +20,9 @@ from typing import NamedTuple
 
 import pytest
 import yaml
+from msgspec.structs import replace
 
 from archlint.analysis.protections.listing import BY_RISK, protections_of
-from archlint.common.records import replace
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request

@@ -7,8 +7,8 @@ import re
 from decimal import Decimal
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.results import ClearRow, Report, ReportedFinding
 from archlint.engine.linting import check_sources

@@ -11,12 +11,12 @@ from types import SimpleNamespace
 from typing import NamedTuple, get_args
 
 import pytest
+from msgspec.structs import replace
 
 from archlint.analysis.machines import is_managed
 from archlint.analysis.precautions.state import target_of
 from archlint.analysis.precautions.table import ANY, HARMLESS, KEY, REPLACEMENT, UNSET, PrecautionTarget, Row, all_rows
 from archlint.analysis.technology import is_home_made, running
-from archlint.common.records import replace
 from archlint.editing.advice import quick_fixes
 from archlint.engine.live.instructions import format_fixes
 from archlint.engine.reporting import building

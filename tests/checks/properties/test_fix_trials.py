@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.engine.findings.results import ReportedAlternative, ReportedFinding
 from archlint.plugin import INFO
 from tests.support.checks.fix_trials import (

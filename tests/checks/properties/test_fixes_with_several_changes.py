@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
 from archlint.manifest.text.reader import read

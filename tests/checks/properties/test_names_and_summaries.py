@@ -7,8 +7,8 @@ from functools import cache
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.engine.registration import load_registry
 from archlint.testing import lint, whole
 from tests.checks.properties.bare_names import bare_names

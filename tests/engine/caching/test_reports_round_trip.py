@@ -11,9 +11,8 @@ from unittest.mock import Mock
 
 import pytest
 from msgspec import Struct, StructMeta
-from msgspec.structs import fields
+from msgspec.structs import fields, replace
 
-from archlint.common.records import replace
 from archlint.engine import session
 from archlint.engine.caching.encoding import from_json_data, to_json_data
 from archlint.engine.findings.code_notes import OriginAudit

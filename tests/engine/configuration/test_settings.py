@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import datetime
+from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal
 
 import pytest
 
-from archlint.common.records import dataclass
 from archlint.engine import session
 from archlint.engine.configuration.options import options_of
 from archlint.engine.configuration.search import Configurations

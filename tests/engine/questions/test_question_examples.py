@@ -5,8 +5,8 @@ import re
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.request import Request
 from archlint.engine.session import run

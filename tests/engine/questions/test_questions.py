@@ -5,8 +5,8 @@ import re
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.engine.questions import trials
 from archlint.engine.questions.wording import route_pattern
 from archlint.engine.request import Request

@@ -7,8 +7,8 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.editing.questions import first_questions
 from archlint.engine.caching.encoding import from_json_data, to_json_data
 from archlint.engine.findings.results import Question

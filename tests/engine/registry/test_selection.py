@@ -5,8 +5,8 @@ from __future__ import annotations
 import datetime
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.linting import check_sources
 from archlint.engine.registry.registry import Registry

@@ -5,9 +5,9 @@ import sys
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 from archlint.analysis.no_effect.rows import KINDS
-from archlint.common.records import replace
 from archlint.engine.linting import load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request

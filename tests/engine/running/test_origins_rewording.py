@@ -1,8 +1,8 @@
 """Which defaults and estimates a built-in finding rests on doesn't depend on its text. For a plugin it still may."""
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.engine.running.visiting import Visit
 from archlint.plugin import INFO, WARNING, Finding, Service, Trait, check
 from archlint.testing import lint, whole

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.engine import session
 from archlint.engine.findings.results import EvidenceRow, Report, Suppressed
 from archlint.engine.findings.scope import includes_folder

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from msgspec.structs import replace
 
 from archlint.checks.manifest.suppressions import MalformedIgnore
-from archlint.common.records import replace
 from archlint.engine.configuration.settings import Settings, uniform_settings
 from archlint.engine.findings.results import Fault, Suppressed
 from archlint.engine.linting import check_sources

@@ -3,8 +3,8 @@ from __future__ import annotations
 import datetime
 
 import pytest
+from msgspec import Struct, field
 
-from archlint.common.records import dataclass, field
 from archlint.engine.findings.results import Report, ReportedFinding, Summary, Suppressed
 from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.marking import suppressed
@@ -12,8 +12,7 @@ from archlint.manifest.text.problems import Place
 from archlint.plugin import ERROR, INFO, WARNING, Severity
 
 
-@dataclass(slots=True)
-class By:
+class By(Struct):
     """Suppresses some codes, and remembers which findings it was shown."""
 
     by: str

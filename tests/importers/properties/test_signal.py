@@ -4,9 +4,9 @@ import datetime
 import re
 
 import pytest
+from msgspec.structs import replace
 
 from archlint.cli.sources import drafted_text
-from archlint.common.records import replace
 from archlint.engine.linting import check_linked, load_catalogue
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request, settings_finder

@@ -3,13 +3,13 @@
 import json
 import math
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.report.analysis.encoding import MAX_JOINED_LENGTH, as_json
 from archlint.version import VERSION
 
 
-@dataclass(frozen=True, slots=True)
-class Row:
+class Row(Struct, frozen=True):
     name: str
     values: tuple
 

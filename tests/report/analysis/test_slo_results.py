@@ -5,9 +5,9 @@ import re
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 from archlint.cli.main import main
-from archlint.common.records import replace
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.queries.changes import FlowChange, FlowSummary

@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from itertools import combinations, pairwise
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.queries.graph import Graph, GraphNode, Line, with_group_titles
 from archlint.report.diagram.clusters import with_even_groups
 from archlint.report.diagram.names import shorten_names

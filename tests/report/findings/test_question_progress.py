@@ -1,10 +1,10 @@
 """The closing line appears only if nothing can hide a question."""
 
 import pytest
+from msgspec.structs import replace
 
 from archlint.cli.overwrite_guard.old_reports import is_report
 from archlint.common.notes import Note
-from archlint.common.records import replace
 from archlint.report import RenderOptions, render
 from archlint.report.findings.question_progress import (
     CLOSING_LINE,

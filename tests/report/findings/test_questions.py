@@ -4,8 +4,8 @@ import re
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.results import Question
 from archlint.engine.questions.missing_users import ROLES

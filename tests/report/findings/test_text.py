@@ -5,10 +5,10 @@ import re
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 from archlint.cli.main import main
 from archlint.cli.overwrite_guard.old_reports import is_report
-from archlint.common.records import replace
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.needed_ignores import IgnoreChoice, NeededIgnore
 from archlint.engine.findings.results import Fault, Question, Since, UnknownLimits

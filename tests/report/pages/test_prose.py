@@ -1,9 +1,9 @@
 """`explain` fits its text to the terminal, and loses no word."""
 
 import pytest
+from msgspec.structs import replace
 
 from archlint.cli.main import main
-from archlint.common.records import replace
 from archlint.engine.registration import load_registry
 from archlint.report.pages.explanation import explanation_of, render_explanation
 from archlint.report.pages.prose import fitted_lines

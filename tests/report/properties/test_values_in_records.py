@@ -5,9 +5,9 @@ from __future__ import annotations
 import datetime
 
 import pytest
+from msgspec.structs import replace
 
 from archlint.analysis.availability.domains import Domain, label_parts
-from archlint.common.records import replace
 from archlint.design.requirements import requirements_of
 from archlint.design.result import design
 from archlint.engine.loading import load_workspace

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 import yaml
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
 from archlint.engine.configuration.settings import uniform_settings

@@ -1,6 +1,7 @@
 """Runs an audit or the gate from the fields of a request, without the command line."""
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine import session
 from archlint.engine.findings.results import Report
 from archlint.engine.registry.registry import Registry

@@ -18,6 +18,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.graph import Graph, strongly_connected_components
 from archlint.analysis.load.capacity import Capacity
 from archlint.analysis.load.overload.breakers import can_trip
@@ -41,7 +43,6 @@ from archlint.analysis.timing.retry_policy import (
     try_limit,
 )
 from archlint.analysis.values import Derived, Known, Unknown, combine, gather
-from archlint.common.records import dataclass
 from archlint.system.elements import (
     NONE,
     Call,
@@ -104,8 +105,7 @@ def tries_within(attempts: float, one_try: float, pause: float, deadline: float)
     return attempts if begun >= attempts else max(1.0, float(math.ceil(begun)))
 
 
-@dataclass(frozen=True, slots=True)
-class Overload:
+class Overload(Struct, frozen=True):
     """A component under all retries of its callers, to decide whether it recovers once a fault is gone.
 
     `load` is the first attempts per second, `tries` what retries make of each, and `capacity` what the component serves
@@ -142,8 +142,7 @@ class Overload:
         return not self.recovers and self.longest_wait > CHANCE * self.timeout
 
 
-@dataclass(frozen=True, slots=True)
-class Storm:
+class Storm(Struct, frozen=True):
     """The retries that reach a component through one call: how many `tries` one request causes.
 
     `layers` are the calls whose retries multiply, from the component outwards.

@@ -8,6 +8,9 @@ from collections.abc import Iterator, Mapping
 from functools import cached_property
 from typing import NamedTuple
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.load.instances import estimated_rate, greatest, scale
 from archlint.analysis.load.overload.mitigations import sheds_load
@@ -19,7 +22,6 @@ from archlint.analysis.load.rates.traffic import TrafficMap
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import logical_stores, server_of
 from archlint.analysis.values import Derived, Known, Unknown
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import (
     Broker,
     Cache,
@@ -273,8 +275,7 @@ def _lowest_rate_limit(*components: Component) -> float:
     return min((limit for component in components if (limit := rate_limit(component)) is not None), default=math.inf)
 
 
-@dataclass(frozen=True, slots=True)
-class Herd:
+class Herd(Struct, frozen=True):
     """Callers that all start or reconnect after an outage: `members` make `requests` each within `spread` seconds."""
 
     call: Call
@@ -288,8 +289,7 @@ class Herd:
         return self.members * self.requests / self.spread
 
 
-@dataclass(frozen=True, slots=True)
-class Reached:
+class Reached(Struct, frozen=True):
     """A component that a herd reaches: the requests per second that arrive, its mean load included.
 
     `now` is its capacity before autoscaling adds instances, and `most` that with all instances. `admitted` is what the

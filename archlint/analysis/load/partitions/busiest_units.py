@@ -14,10 +14,11 @@ from __future__ import annotations
 import math
 from typing import Literal
 
+from msgspec import Struct
+
 from archlint.analysis.load.partition_keys import HotKey, key_of
 from archlint.analysis.load.partitions.hot_keys import hot_key, partitions_of
 from archlint.analysis.technology import keeps_objects, mode_of
-from archlint.common.records import dataclass
 from archlint.system.elements import Component, Topic, stated
 lazy from archlint.analysis.formulas.relief import parts_needed
 
@@ -25,8 +26,7 @@ Unit = Literal["row", "key", "range", "prefix", "shard"]
 """What a partition limit applies to."""
 
 
-@dataclass(frozen=True, slots=True)
-class Relief:
+class Relief(Struct, frozen=True):
     """Two ways to relieve the busiest unit: split its key into `parts`, or use a key whose hottest value has `share`.
 
     Both require `count` units, if the number of units is fixed.
@@ -37,8 +37,7 @@ class Relief:
     count: int | None
 
 
-@dataclass(frozen=True, slots=True)
-class BusiestUnit:
+class BusiestUnit(Struct, frozen=True):
     """The busiest unit, with its hot `key` if that is known. `count` is None if a hot key gets a unit of its own."""
 
     unit: Unit

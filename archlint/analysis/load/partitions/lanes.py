@@ -5,6 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.load.consumers import (
     active_consumers,
     lacks_time_of_key,
@@ -28,7 +31,6 @@ from archlint.analysis.load.topics.lag import seconds_of_allowed_lag
 from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.technology import behaves, served_at
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Component, Consume, Topic, stated
 lazy from archlint.analysis.formulas.skew import fullest_share
 
@@ -38,8 +40,7 @@ LaneAccess = Literal[
 """What a lane counts. These are identifiers, and name its evidence in machine formats."""
 
 
-@dataclass(frozen=True, slots=True)
-class Lane:
+class Lane(Struct, frozen=True):
     """One kind of load on a partitioned component, and its per-partition `limit`, both in `unit`.
 
     `field` is where the limit is set. If the limit is a consumer's throughput, `consumer` names the service, `consume`

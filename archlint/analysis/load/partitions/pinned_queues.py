@@ -5,6 +5,9 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.formulas.utilisation import BUSY
 from archlint.analysis.load.instances import greatest, replication_factor
@@ -16,12 +19,10 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.technology import behaves, is_log, mode_of
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import dataclass, replace
 from archlint.system.elements import Broker, Component, Topic, stated
 
 
-@dataclass(frozen=True, slots=True)
-class Cluster:
+class Cluster(Struct, frozen=True):
     """The `count` shards or nodes that share the capacity of `server`. `count` is None if it isn't declared.
 
     `copies` is how many of them may do the work of one queue.
@@ -34,8 +35,7 @@ class Cluster:
     assumes: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class Spread:
+class Spread(Struct, frozen=True):
     """How a topic's messages spread over its queues or partitions.
 
     `hottest` is the share of the hottest key, or 0 if unknown. `keys` counts their values, and `partitions` is None if

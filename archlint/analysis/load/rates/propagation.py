@@ -6,9 +6,10 @@ import math
 from collections.abc import Callable, Container, Hashable, Iterator, Mapping
 from typing import NamedTuple, cast
 
+from msgspec import Struct, field
+
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.analysis.values import Known
-from archlint.common.records import dataclass, field
 from archlint.system.elements import Call, Component, Flow, Publish, Transaction
 
 BUDGET = 60_000
@@ -26,8 +27,7 @@ type Terms[N: Hashable] = dict[N, list[tuple[N | None, float | None]]]
 """For each node, its sources with their factors. A constant has no source, and a factor is None if it is unknown."""
 
 
-@dataclass(slots=True)
-class RunningSum:
+class RunningSum(Struct):
     """A running sum: the `value` of its known terms, and whether it is `complete` or a term is unknown."""
 
     value: float = 0.0
@@ -52,8 +52,7 @@ class RunningSum:
 MISSING = RunningSum(0.0, complete=False)
 
 
-@dataclass(slots=True)
-class Amount:
+class Amount(Struct):
     """A load: its total, and the reads and writes whose access is known. `sources` counts the terms."""
 
     total: RunningSum = field(default_factory=RunningSum)
@@ -80,8 +79,7 @@ class Amount:
 NOTHING = Amount()
 
 
-@dataclass(frozen=True, slots=True)
-class Inflow:
+class Inflow(Struct, frozen=True):
     """The load that `source` sends to a target: `factor` requests for each request that the source handles.
 
     `factor` is None if the manifest does not state it. `part` says which of the source's requests count. Beyond `most`
@@ -102,8 +100,7 @@ class Sender(NamedTuple):
     split: float = 1.0
 
 
-@dataclass(slots=True)
-class Traffic:
+class Traffic(Struct):
     """The terms of one component's load: constant rates (None if unknown), and shares of the load of others.
 
     `senders` has the cause of each constant from `add_constant`; None if the rate is unknown.
@@ -128,8 +125,7 @@ Cut = Callable[[Component], bool]
 """A function that tells whether a component states its load, so that what arrives is not passed on."""
 
 
-@dataclass(slots=True)
-class Solution:
+class Solution(Struct):
     """For each component: the load that arrives, whatever the component states, and the load that it handles."""
 
     arriving: Mapping[Component, Amount] = field(default_factory=dict)

@@ -8,6 +8,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import repeat
 
+from msgspec.structs import replace
+
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.rates.messages import inflow_of, is_counted_already, may_be_for_batch, messages_in_batch
 from archlint.analysis.load.rates.pace import (
@@ -29,7 +31,6 @@ from archlint.analysis.requests.links import Link, RequestLinks, is_cached, stat
 from archlint.analysis.requests.units import NO_FLOW, Unit, access_at, causes_of, restriction_of, units_of
 from archlint.analysis.technology import does, server_of
 from archlint.analysis.values import Known, Unknown
-from archlint.common.records import replace
 from archlint.system.elements import (
     Cache,
     Call,

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
+from msgspec import Struct
+
 from archlint.analysis.load.consumers import sharing
 from archlint.analysis.memo import first_system_of, once
 from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.requests.slo_scope import SloScope
-from archlint.common.records import dataclass
 from archlint.system.elements import Consume, Element, System, stated
 lazy from archlint.analysis.requests.objectives import Objectives
 
 
-@dataclass(frozen=True, slots=True)
-class AllowedLag:
+class AllowedLag(Struct, frozen=True):
     """The seconds that a consumer may lag, as declared in `field` of the element `at`."""
 
     seconds: float

@@ -9,7 +9,8 @@ from collections import defaultdict
 from collections.abc import Container, Iterator, Mapping
 from typing import Any
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.manifest.field_paths import targets_of_link
 from archlint.manifest.names import drafted_flow
 from archlint.production.identity import Address, by_name

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.engine.live.joining import JoinedManifest
 from archlint.engine.live.links.backends import backends_of
 from archlint.engine.live.links.queues import application_of

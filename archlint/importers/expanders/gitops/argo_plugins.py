@@ -7,7 +7,8 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.expanders.gitops.values import inline_values
 from archlint.importers.expanders.globs import matches_path_glob
 from archlint.production.parts import Part
@@ -18,8 +19,7 @@ _LEGACY_PLUGINS_KEY = "configManagementPlugins"
 """The key of `argocd-cm` under which older versions of Argo CD define plugins."""
 
 
-@dataclass(frozen=True, slots=True)
-class ArgoPlugin:
+class ArgoPlugin(Struct, frozen=True):
     name: str
     spec: Part
 

@@ -6,7 +6,8 @@ import posixpath
 from collections.abc import Container, Iterable, Iterator, Mapping
 from itertools import groupby
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.expanders.gitops.cluster import IN_CLUSTER, Cluster, Identity, identity
 from archlint.importers.expanders.gitops.following import is_deployer
 from archlint.importers.expanders.gitops.roots import MANIFEST

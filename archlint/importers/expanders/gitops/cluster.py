@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.helm.releases import Release
 from archlint.importers.expanders.kustomize.build import Build

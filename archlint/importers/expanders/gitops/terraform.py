@@ -6,7 +6,8 @@ import posixpath
 import re
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.files.paths import with_slashes
 from archlint.importers.expanders.gitops.cluster import Cluster
 from archlint.importers.expanders.gitops.roots import TERRAFORM

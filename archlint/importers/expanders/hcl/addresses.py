@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.expanders.hcl.instances import Instance, ModuleEvaluator, repetition_of
 from archlint.importers.expanders.hcl.language.syntax import Block, Expression, Index, Literal, Name
 from archlint.importers.expanders.hcl.scope import Scope

@@ -6,7 +6,9 @@ import posixpath
 from collections.abc import Callable
 from hashlib import sha256
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.importers.expanders.hcl.environment import Environment
 from archlint.importers.expanders.hcl.language.limits import Budget
 from archlint.importers.expanders.hcl.language.values import Value
@@ -28,8 +30,7 @@ PLAN_ADVICE = "add a plan from `terraform show -json`"
 VARIABLES_ADVICE = "set the variables that it depends on in terraform.tfvars, or use a literal value"
 
 
-@dataclass(frozen=True, slots=True)
-class Deployment:
+class Deployment(Struct, frozen=True):
     """The context of one root module or unit. Relative paths start in `folders`: the module's, then the unit's."""
 
     repository: Repository

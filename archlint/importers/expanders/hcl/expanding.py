@@ -8,7 +8,9 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.files.disk_cache import digest
 from archlint.importers.expanders.hcl import MODULE_FILES, STACK_FILE, UNIT_FILES
 from archlint.importers.expanders.hcl.addresses import (
@@ -68,8 +70,7 @@ _EXTRA_STACK_FRAMES = 6_000
 """Enough for `MAX_DEPTH` expressions."""
 
 
-@dataclass(slots=True)
-class _RootResult:
+class _RootResult(Struct):
     """The result of evaluating one root module. `exceeded` are the limits it reached, and `steps` its work."""
 
     resources: list[EvaluatedResource] = field(default_factory=list)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.expanders.hcl.addresses import address_of
 from archlint.importers.expanders.hcl.installed import is_installed
 from archlint.importers.expanders.hcl.instances import Body, Instance

@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.importers.drafting.resource_kinds import KINDS
 from archlint.importers.drafting.resources import PHYSICAL_NAMES
 from archlint.importers.expanders.hcl.deployment import Deployment
@@ -38,8 +40,7 @@ _ALL_ATTRIBUTES = "all_attributes"
 """In our data on registry modules: a map whose entries are also attributes of the block."""
 
 
-@dataclass(frozen=True, slots=True)
-class BlockCopy:
+class BlockCopy(Struct, frozen=True):
     """One instance of a block. If their number is not known, a single copy that is not `is_certain` means all."""
 
     label: str

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.expanders.hcl.language.values import without_gaps
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.rewritten import read_rendered
@@ -48,8 +49,7 @@ _IRREGULAR_SPELLINGS = {
 _NEXT_WORD = re.compile(r"_([a-z])")
 
 
-@dataclass(frozen=True, slots=True)
-class ManifestInputs:
+class ManifestInputs(Struct, frozen=True):
     """The `lines` that a resource's manifest is computed from, and the `feeds` of its unknown values."""
 
     lines: tuple[tuple[str, int], ...] = ()

@@ -6,7 +6,8 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.names import as_name
 from archlint.importers.selection.environments import is_place, kind_of, read_path, words_of
 from archlint.knowledge.words import word_set
@@ -16,8 +17,7 @@ _MEANINGLESS = word_set("label without meaning")
 _GENERAL = word_set("general label")
 
 
-@dataclass(frozen=True, slots=True)
-class NameSources:
+class NameSources(Struct, frozen=True):
     """All that a resource's name can be made from.
 
     `keys` are those of `count` and `for_each`. `physical` is the name in the cloud, which may have gaps.

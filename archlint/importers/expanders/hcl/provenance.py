@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
 from archlint.importers.expanders.hcl.addresses import address_of
 from archlint.importers.expanders.hcl.instances import Instance, repetition_of
@@ -29,8 +30,7 @@ _MAX_PATHS = 20
 """A value that is reached by more paths counts as a whole, which bounds the work."""
 
 
-@dataclass(frozen=True, slots=True)
-class TracedValue:
+class TracedValue(Struct, frozen=True):
     """A value that another is computed from. `content` is what it contributes itself, apart from its own inputs."""
 
     value: Value

@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
 from archlint.importers.drafting.resources import ALIKE_BY, MONITOR, PHYSICAL_NAMES, Cloud, Resource
 from archlint.importers.drafting.task_definitions import TASK_DEFINITION, link_task_lookup
@@ -52,8 +54,7 @@ _INDEX = re.compile(r"\.\d+\b")
 _NUMBERED = re.compile(r"\d+|(?<![a-z])[a-f]$")
 
 
-@dataclass(frozen=True, slots=True)
-class EvaluatedResource:
+class EvaluatedResource(Struct, frozen=True):
     """An instance with its values, as plain data. `root` is the folder that is applied.
 
     `written_type` is as its block has it. `steps` are the calls that lead to it, and itself. Relative paths start in

@@ -7,7 +7,8 @@ import re
 from collections.abc import Mapping
 from functools import partial
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.expanders.hcl.deployment import Deployment
 from archlint.importers.expanders.hcl.environment import Environment, spelling_in
 from archlint.importers.expanders.hcl.language.limits import Budget
@@ -27,8 +28,7 @@ _KEYS_OF_CALL = ("inputs", "terraform", "source", "include")
 _KEY_OF_CALL = re.compile(r"^(inputs|terraform|include)\b|^[ \t]+(source)\b", re.MULTILINE)
 
 
-@dataclass(frozen=True, slots=True)
-class TerraformSurvey:
+class TerraformSurvey(Struct, frozen=True):
     """All that one root module may know of the whole repository."""
 
     units: Mapping[str, str]

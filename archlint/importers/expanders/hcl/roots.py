@@ -5,7 +5,8 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterable, Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.expanders.hcl import MODULE_FILES, UNIT_FILES
 from archlint.importers.expanders.hcl.environment import allowed_environments, plain_words_in, spelling_in
 from archlint.importers.expanders.hcl.language.limits import Budget

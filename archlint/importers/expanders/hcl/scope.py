@@ -7,7 +7,8 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from functools import cache, partial
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.expanders.hcl.deployment import Deployment
 from archlint.importers.expanders.hcl.disk import absolute
 from archlint.importers.expanders.hcl.instances import BlockCopy, Body, Instance, ModuleEvaluator, collection, copies_of
@@ -35,8 +36,7 @@ from archlint.production.parts import Origin
 _NOT_THE_MAIN_RESOURCE = re.compile("security_group|role|iam|kms|log|subnet|secret|policy|password|oidc|zone|parameter")
 
 
-@dataclass(frozen=True, slots=True)
-class ModuleInputs:
+class ModuleInputs(Struct, frozen=True):
     """The input values of a module. With `is_open` there may be more, so a variable's default is not certain."""
 
     values: Mapping[str, Callable[[], Value]]
@@ -45,8 +45,7 @@ class ModuleInputs:
     """The maps that further inputs may come from."""
 
 
-@dataclass(frozen=True, slots=True)
-class ModuleCall:
+class ModuleCall(Struct, frozen=True):
     """One instance of a `module` block. The `child` of one that `is_missing` is a guess from its name, or None."""
 
     block: Block

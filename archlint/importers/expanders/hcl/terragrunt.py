@@ -6,7 +6,8 @@ import posixpath
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.expanders.hcl import UNIT_FILES
 from archlint.importers.expanders.hcl.disk import TOP, FileReader, absolute, path_from
 from archlint.importers.expanders.hcl.environment import Environment
@@ -33,8 +34,7 @@ from archlint.importers.selection.environments import names_environment
 READ_CONFIG = "read_terragrunt_config"
 
 
-@dataclass(frozen=True, slots=True)
-class TerragruntUnit:
+class TerragruntUnit(Struct, frozen=True):
     """The context of one unit. `outputs_of` returns the outputs of the unit in another folder."""
 
     folder: str

@@ -5,7 +5,8 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.expanders.hcl.language.expressions import Evaluator
 from archlint.importers.expanders.hcl.language.limits import Budget, LimitError
 from archlint.importers.expanders.hcl.language.values import NOT_KNOWN, OpenMap, Value, value_of_part
@@ -35,8 +36,7 @@ class _Constants(Evaluator):
         return NOT_KNOWN
 
 
-@dataclass(frozen=True, slots=True)
-class VariableFileOwners:
+class VariableFileOwners(Struct, frozen=True):
     """The module or unit that each variable file belongs to.
 
     `of` maps each file to the nearest such folder above it. `names` are the words of the names of these folders.

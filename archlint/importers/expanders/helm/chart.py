@@ -8,7 +8,8 @@ from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 from functools import cached_property
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.expanders.helm.archives import ArchiveError, Unpacker
 from archlint.importers.expanders.helm.pulled import PULL_ADVICE, PulledCharts, fits_version
 from archlint.importers.expanders.helm.values import MAX_VALUES, mapping_in, size_of
@@ -40,8 +41,7 @@ def major_of(version: str) -> int | None:
     return int(match[1]) if match else None
 
 
-@dataclass(frozen=True, slots=True)
-class Dependency:
+class Dependency(Struct, frozen=True):
     """A dependency of a chart. Its values are under `key`, its alias or name. `chart` is None if it was not found."""
 
     key: str

@@ -9,7 +9,8 @@ from functools import partial
 from itertools import accumulate
 from typing import Any, Protocol
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.expanders.helm.budget import CHARACTERS_IN_STEP, Budget
 from archlint.importers.expanders.helm.conditions import either, has_objects, hidden_safeguards, output_of
 from archlint.importers.expanders.helm.functions import entry_of, printed
@@ -29,8 +30,7 @@ from archlint.importers.expanders.helm.traced import (
 from archlint.production.parts import UNKNOWN_TEXT, Part, SourceFile
 
 
-@dataclass(frozen=True, slots=True)
-class HelmStop:
+class HelmStop(Struct, frozen=True):
     """Why Helm would stop. `key` is the missing value, if known. `message` is the chart's own, and is never shown."""
 
     reason: str

@@ -17,8 +17,7 @@ from gotpl.parse.parser import ParserLimits, parse_template
 from gotpl.runtime.gofmt import sprintf
 from gotpl.runtime.values import UNTYPED_NIL as NIL_ARGUMENT
 from gotpl.runtime.values import number_value
-
-from archlint.common.records import dataclass
+from msgspec import Struct
 
 __all__ = ["NIL_ARGUMENT", "PURE", "SPRIG", "Fault", "nodes", "number", "parse", "result_of", "sprintf"]
 
@@ -33,8 +32,7 @@ PURE: Mapping[str, Callable[..., Any]] = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class Fault:
+class Fault(Struct, frozen=True):
     """The reason why a text is not a template."""
 
     reason: str

@@ -7,7 +7,8 @@ import re
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.boundary import why_outside
 from archlint.files.paths import relative_path
 from archlint.importers.expanders.helm.archives import MAX_FILES, MAX_UNPACKED, ArchiveError, Unpacker
@@ -22,8 +23,7 @@ _SEARCH_DEPTH = 3
 """How many levels of folders are searched. `--untar` and tools that pull make one for each chart or registry."""
 
 
-@dataclass(frozen=True, slots=True)
-class PulledChart:
+class PulledChart(Struct, frozen=True):
     """A pulled chart. `path` is from the root of the repository, and may lead out of it."""
 
     path: str

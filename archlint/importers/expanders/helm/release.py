@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.importers.expanders.helm.pulled import fits_version
 from archlint.production.inputs import HELM, LOCAL, Inputs, pin
 from archlint.production.parts import Origin, Part
@@ -14,8 +16,7 @@ lazy from archlint.importers.expanders.helm.chart import Chart
 _PACKED = re.compile(r"([\w-]{1,100})-v?(\d+\.\d+\.\d+)\.tgz")
 
 
-@dataclass(frozen=True, slots=True)
-class Release:
+class Release(Struct, frozen=True):
     name: str
     namespace: str
     """Empty if it is not set."""

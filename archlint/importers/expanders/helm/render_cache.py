@@ -6,7 +6,8 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from typing import Any
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.files.import_cache import Memory
 from archlint.files.log import debug
 from archlint.importers.expanders.helm.budget import Budget, text_key
@@ -17,8 +18,7 @@ from archlint.importers.reading.packing import Packer
 from archlint.production.parts import Part
 
 
-@dataclass(slots=True)
-class Outcome:
+class Outcome(Struct):
     """All that the templates of a release give."""
 
     documents: list[Part] = field(default_factory=list)

@@ -8,7 +8,9 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.importers.expanders.helm import builtin_objects
 from archlint.importers.expanders.helm.budget import LimitError
 from archlint.importers.expanders.helm.chart import CHART, RENDER_ADVICE, VALUES, VALUES_ADVICE, Chart
@@ -40,8 +42,7 @@ MAX_SUBCHARTS = 500
 MAX_SUBCHART_DEPTH = 20
 
 
-@dataclass(frozen=True, slots=True)
-class ChartInstance:
+class ChartInstance(Struct, frozen=True):
     """A chart with its values. `path` is how templates name it: `shop/charts/redis`."""
 
     chart: Chart
@@ -53,8 +54,7 @@ class ChartInstance:
     """False if an unknown value decides whether it is switched on."""
 
 
-@dataclass(frozen=True, slots=True)
-class MissingDependency:
+class MissingDependency(Struct, frozen=True):
     """A dependency that is switched on and is not in the repository. `path` is the file that declares it."""
 
     path: str

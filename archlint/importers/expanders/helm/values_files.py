@@ -7,7 +7,8 @@ import re
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.expanders.helm.chart import CHART, VALUES, Chart, ChartLoader
 from archlint.importers.expanders.helm.values import COUNTS, hidden_layer, stated
 from archlint.importers.reading.placeholders import TEMPLATE_ENDINGS
@@ -29,8 +30,7 @@ _LEVELS_UP = 3
 """How far above a chart the folder may be that also holds its values files."""
 
 
-@dataclass(frozen=True, slots=True)
-class ValuesFile:
+class ValuesFile(Struct, frozen=True):
     """A values file. `subject` has the words of its path that may name a release: `api` for `envs/prod/api.yaml`."""
 
     path: str

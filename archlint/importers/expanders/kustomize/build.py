@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.importers.expanders.kustomize.editing import put, with_entry, with_items
 from archlint.importers.expanders.kustomize.merging import json_patch, misses_path, strategic_merge
 from archlint.importers.expanders.kustomize.resources import Resource, is_plain, named_like
@@ -23,8 +25,7 @@ REMOTE_BASE = "remote base"
 PLUGIN = "Kustomize plug-in"
 
 
-@dataclass(slots=True)
-class Build:
+class Build(Struct):
     resources: list[Resource] = field(default_factory=list)
     paths: dict[str, None] = field(default_factory=dict)
     """The files and the folders of kustomizations and charts that went into it."""

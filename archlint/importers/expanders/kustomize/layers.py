@@ -7,7 +7,8 @@ from collections.abc import Container, Iterator
 from functools import partial
 from typing import Protocol
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.expanders.helm.elsewhere import open_mapping
 from archlint.importers.expanders.helm.releases import Charts, Release
 from archlint.importers.expanders.kustomize import replacements, transformers

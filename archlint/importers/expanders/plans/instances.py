@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.parts import Part
 
@@ -14,8 +15,7 @@ _STEP = re.compile(r"module\.([^.\[]+)(\[(?:\"(?:[^\"\\]|\\.)*\"|[^\]]*)\])?\.?"
 _KEY = re.compile(r"\[(?:\"((?:[^\"\\]|\\.)*)\"|(\d+))\]$")
 
 
-@dataclass(frozen=True, slots=True)
-class Instance:
+class Instance(Struct, frozen=True):
     """One instance of a resource: its type, name and key, the names and keys of its modules, and its known values."""
 
     type: str

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.parts import Part
 
 MAX_STEPS = 2_000
@@ -16,8 +17,7 @@ _TARGETS = ("origin", "origins", "backends", "target_groups", "integrations", "r
 _IGNORED = frozenset({"local", "count", "path", "self", "terraform"})
 
 
-@dataclass(frozen=True, slots=True)
-class Reference:
+class Reference(Struct, frozen=True):
     """A reference to a resource: its address in the configuration, the instance key, and the attribute."""
 
     address: str

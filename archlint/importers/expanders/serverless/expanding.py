@@ -8,7 +8,9 @@ from contextlib import contextmanager
 from fnmatch import fnmatchcase
 from functools import partial
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.importers.expanders.serverless import compose
 from archlint.importers.expanders.serverless.files import DATA_SUFFIXES, FORM, is_a_service
 from archlint.importers.expanders.serverless.service import template_of
@@ -20,8 +22,7 @@ from archlint.importers.selection.repository import Repository
 from archlint.production.parts import SourceError, SourceFile
 
 
-@dataclass(frozen=True, slots=True)
-class _FoundService:
+class _FoundService(Struct, frozen=True):
     path: str
     service: Service
     signs: StageSigns

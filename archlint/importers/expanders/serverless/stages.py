@@ -6,7 +6,8 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.expanders.serverless.variables import Service, Variables
 from archlint.importers.selection.environments import WantedEnvironment, read_path
 from archlint.production.parts import Part, nested_mappings
@@ -17,8 +18,7 @@ _WORD = re.compile(r"[A-Za-z]+")
 _COMMENT_OR_NODE_ENV = re.compile(r"#.*|NODE_ENV.*")
 
 
-@dataclass(frozen=True, slots=True)
-class StageSigns:
+class StageSigns(Struct, frozen=True):
     """The names that a service suggests for its stage, the strongest sign first."""
 
     selecting: Collection[str]

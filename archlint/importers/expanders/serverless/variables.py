@@ -8,7 +8,9 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Sequence
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.importers.expanders.serverless.files import DATA_SUFFIXES
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.tokens import is_set_by_pipeline, with_tokens_unknown
@@ -30,8 +32,7 @@ Open = Callable[[str], SourceFile]
 """Returns a file by its path from the folder of the service. Raises SourceError."""
 
 
-@dataclass(frozen=True, slots=True)
-class Service:
+class Service(Struct, frozen=True):
     """A service's file or a Compose file, with all that its variables can refer to."""
 
     file: SourceFile
@@ -54,8 +55,7 @@ class Service:
         return self.file.documents[0]
 
 
-@dataclass(frozen=True, slots=True)
-class Composed:
+class Composed(Struct, frozen=True):
     """A service's entry in the Compose file `project`. Other entries import its outputs as `${cf:STACK.Output}`."""
 
     project: Service

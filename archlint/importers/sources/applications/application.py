@@ -8,7 +8,8 @@ from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 from functools import cached_property
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.importers.drafting.technologies import of_image
 from archlint.importers.sources.applications import dependencies
 from archlint.importers.sources.applications.code import Code, Files
@@ -234,8 +235,7 @@ def _effective_image_variables(image: Image, deployed: Environment) -> dict[str,
     }
 
 
-@dataclass(frozen=True, slots=True)
-class LibraryUse:
+class LibraryUse(Struct, frozen=True):
     """A library that an application uses; for a library that makes calls, one of those calls.
 
     `origin` shows the use. `name` is the name of a client. `stated` has the settings of a route or call site by key.

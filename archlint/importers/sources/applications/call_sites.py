@@ -7,7 +7,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from itertools import islice
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.sources.applications import spring
 from archlint.importers.sources.applications.application import Application, LibraryUse
 from archlint.importers.sources.applications.code import Code

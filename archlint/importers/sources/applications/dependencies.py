@@ -7,7 +7,8 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from fnmatch import fnmatchcase
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import Origin
 
@@ -38,8 +39,7 @@ _GRADLE_PLUGIN = re.compile(r"""\bid[ (]["']([\w.-]{1,120})["']\)? version ["'](
 _VERSION = re.compile(r"""=?\s?["']?(==|=|~=|~>|\^|~|v)?\s?(\d{1,9}(?:\.\d{1,9}){0,3})""")
 
 
-@dataclass(frozen=True, slots=True)
-class Package:
+class Package(Struct, frozen=True):
     """A dependency. `version` is the release line that all allowed versions share: `4` for `^4.2.1`."""
 
     version: str | None

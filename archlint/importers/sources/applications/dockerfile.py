@@ -7,7 +7,9 @@ import posixpath
 import re
 from collections.abc import Iterator, Mapping
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct, field
+from msgspec.structs import replace
+
 from archlint.importers.drafting.configuration import words_of
 from archlint.importers.sources.applications.shell import expand
 from archlint.importers.sources.applications.texts import Text
@@ -25,8 +27,7 @@ _PROBE_COMMAND = re.compile(r"^(?:--\S+\s+)*CMD\s+", re.IGNORECASE)
 _CONTINUED = re.compile(r"\\[ \t\r]{0,20}\n")
 
 
-@dataclass(slots=True)
-class Image:
+class Image(Struct):
     """One stage of a Dockerfile.
 
     `copies` pairs each path in the build context with its path in the image. `base_line` is the FROM that names `base`,

@@ -9,7 +9,8 @@ from fnmatch import fnmatchcase
 from functools import cached_property
 from importlib import import_module
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.quantities import duration, seconds_of
 from archlint.importers.sources.applications import formats
 from archlint.importers.sources.applications.application import LibraryUse
@@ -53,16 +54,14 @@ HTTP clients.
 Plain = str | int | bool | list[str]
 
 
-@dataclass(frozen=True, slots=True)
-class Doubt:
+class Doubt(Struct, frozen=True):
     """Why the value of a setting is unknown."""
 
     reason: str
     code_may_change_default: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class LibraryValue:
+class LibraryValue(Struct, frozen=True):
     """The value of one setting, as the manifest writes it.
 
     If `value` is None, `doubt` says why it is unknown, and `usual` has the default. `per_core` is a count for each

@@ -8,7 +8,9 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 from itertools import combinations, starmap
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.files.paths import relative_path
 from archlint.importers.drafting.technologies import is_for_operators, is_from_vendor, of_image
 from archlint.importers.selection.repository import Repository
@@ -44,8 +46,7 @@ _FRAMEWORK_FILE_BY_VARIABLE = {"RAILS_ENV": "config/environments/production.rb",
 _WORD = re.compile(r"[A-Za-z][\w./-]{2,200}")
 
 
-@dataclass(frozen=True, slots=True)
-class Source:
+class Source(Struct, frozen=True):
     """Where a workload is built from. `folder` has the dependency file; the Dockerfile's paths start at `context`."""
 
     folder: str

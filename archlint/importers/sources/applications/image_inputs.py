@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.parts import Origin, SourceFile
 from archlint.production.programs import ImageExpression
 from archlint.production.provenance import HELM_VALUE, RELATIVE_VALUE, line_at, with_definitions
@@ -19,8 +20,7 @@ _NAMES_A_VERSION = re.compile(r"(?i)(?:tag|digest|sha\d{0,3}|version|commit|revi
 _BLOCK = re.compile(r"\{\{-?\s*(if|with|range|define|block|end)\b([^{}]{0,400})")
 
 
-@dataclass(frozen=True, slots=True)
-class ImageInputs:
+class ImageInputs(Struct, frozen=True):
     """The inputs of an image, and those that aren't for its tag or digest. Without any, it can't be traced."""
 
     all: frozenset[str]

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from fnmatch import fnmatchcase
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.drafting.draft import Component
 from archlint.importers.reading.expanded import placed
 from archlint.importers.sources.applications.application import Application

@@ -6,7 +6,8 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from fnmatch import fnmatchcase
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.production.programs import Environment, Value
@@ -29,8 +30,7 @@ _MAX_STEPS = 3000
 _MAX_LENGTH = 10_000
 
 
-@dataclass(frozen=True, slots=True)
-class Command:
+class Command(Struct, frozen=True):
     """A command that a script runs.
 
     `is_certain` is false under a condition that the files do not decide. `behind_shell` is the line at which a shell
@@ -43,8 +43,7 @@ class Command:
     behind_shell: Origin | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class _Line:
+class _Line(Struct, frozen=True):
     """The raw words of one command with their offsets, and the operators before and behind it."""
 
     words: list[tuple[int, str]]
@@ -52,8 +51,7 @@ class _Line:
     terminator: str
 
 
-@dataclass(slots=True)
-class _Block:
+class _Block(Struct):
     """An open `if`, `case` or loop: whether its branch `runs`, and an earlier one `has_run`. None is unknown."""
 
     runs: bool | None

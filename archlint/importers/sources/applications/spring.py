@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.drafting.addresses import addresses
 from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.figures import LibraryValues

@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.importers.sources.applications.shell import Command
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.words import word_set
@@ -19,8 +21,7 @@ _USER_OPTIONS = ("-u", "--user")
 _KEPT_VARIABLES_OPTIONS = ("-w", "--whitelist-environment", "--preserve-env")
 
 
-@dataclass(frozen=True, slots=True)
-class _Switcher:
+class _Switcher(Struct, frozen=True):
     """A row of `user_switchers.tsv`."""
 
     operands: int
@@ -34,8 +35,7 @@ class _Switcher:
         return not self.options_with_value.isdisjoint(_SCRIPT_OPTIONS)
 
 
-@dataclass(frozen=True, slots=True)
-class _Arguments:
+class _Arguments(Struct, frozen=True):
     """A parsed command line. An option without a value has an empty text."""
 
     options: Mapping[str, Value]

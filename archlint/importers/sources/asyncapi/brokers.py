@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.importers.drafting.draft import Component, Draft, Statement
 from archlint.importers.drafting.names import as_name, slug
 from archlint.importers.sources.asyncapi.servers import Server
@@ -15,8 +16,7 @@ from archlint.production.parts import Origin
 _PARAMETER = re.compile(r"\{([^{}]*)\}")
 
 
-@dataclass(slots=True)
-class BrokerServers:
+class BrokerServers(Struct):
     """The servers that are one broker."""
 
     servers: list[Server] = field(default_factory=list)

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.importers.drafting.references import References
 from archlint.importers.sources.asyncapi.servers import Server, read_servers
 from archlint.production.parts import Part
 
 
-@dataclass(frozen=True, slots=True)
-class Channel:
+class Channel(Struct, frozen=True):
     """A channel and the servers that offer it. `address` is None if it is only known at run time."""
 
     key: str
@@ -18,8 +18,7 @@ class Channel:
     servers: tuple[Server, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class Operation:
+class Operation(Struct, frozen=True):
     """A send or receive on a channel. `bindings` include those of its traits, by falling priority."""
 
     sends: bool
@@ -29,8 +28,7 @@ class Operation:
     messages: tuple[Part, ...]
 
 
-@dataclass(slots=True)
-class Document:
+class Document(Struct):
     """One AsyncAPI document, with all its servers, channels and operations."""
 
     root: Part

@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
+from msgspec import Struct
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass
 from archlint.importers.drafting.references import References
 from archlint.importers.drafting.technologies import of_words
 from archlint.production.parts import Part
@@ -62,8 +63,7 @@ _GENERIC = _NOT_LIVE | {
 }  # fmt: skip
 
 
-@dataclass(frozen=True, slots=True)
-class Server:
+class Server(Struct, frozen=True):
     """A server of a document. `hosts` have no ports, and are empty if the server is only inferred from bindings."""
 
     key: str

@@ -7,7 +7,8 @@ import re
 from collections import deque
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.sources import Sources
@@ -19,8 +20,7 @@ _TYPED_LOCATIONS = ("backstage.io/source-location", "backstage.io/techdocs-ref",
 MAX_FILES = 2_000
 
 
-@dataclass(frozen=True, slots=True)
-class Reference:
+class Reference(Struct, frozen=True):
     """A reference to an entity. `kind` and `namespace` are in lower case, as Backstage compares them."""
 
     kind: str
@@ -28,8 +28,7 @@ class Reference:
     name: str
 
 
-@dataclass(frozen=True, slots=True)
-class Entity:
+class Entity(Struct, frozen=True):
     """An entity of the catalogue."""
 
     reference: Reference

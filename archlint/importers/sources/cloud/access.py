@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass, replace
 from archlint.importers.drafting.addresses import addresses, is_about_callers
 from archlint.importers.drafting.draft import Component
 from archlint.importers.drafting.resources import Cloud, Resource
@@ -64,8 +66,7 @@ SAM_POLICIES = {
 """For each policy template of SAM: the resource type that its parameter names, then typical actions that it allows."""
 
 
-@dataclass(frozen=True, slots=True)
-class Grant:
+class Grant(Struct, frozen=True):
     """Actions that are allowed on the resources that `on` names. `actions` is empty if only the resources are known."""
 
     actions: tuple[str, ...]

@@ -7,8 +7,10 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from itertools import chain
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.phrases import listed_names
-from archlint.common.records import dataclass, replace
 from archlint.importers.drafting.addresses import GivenSetting, is_about_callers, is_secret, settings_of_command
 from archlint.importers.drafting.cloud_addresses import AddressForm, CloudAddress, cloud_addresses
 from archlint.importers.drafting.draft import Component, Draft
@@ -23,8 +25,7 @@ _DATABASES_ON_SERVERS = ("azurerm_mssql_database", "azurerm_sql_database")
 _DATABASE_NAME = re.compile(r"\b(?:database(?:name)?|initial catalog)=([\w-]+)", re.IGNORECASE)
 
 
-@dataclass(frozen=True, slots=True)
-class Endpoint:
+class Endpoint(Struct, frozen=True):
     """What an address leads to."""
 
     cloud: Cloud

@@ -6,8 +6,9 @@ import re
 from collections.abc import Iterable, Iterator
 from decimal import Decimal
 
+from msgspec.structs import replace
+
 from archlint.analysis.operations.support import support_of_runtime
-from archlint.common.records import replace
 from archlint.importers.drafting.configuration import known_keys
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Statement
 from archlint.importers.drafting.names import as_name

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.task_definitions import task_definitions
 from archlint.importers.sources.cloud.aws_compute import tasks_of

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.sources import Sources
@@ -58,8 +59,7 @@ def with_key_schema(type: str, properties: Part, origin: Origin) -> Part:
     return merged(properties, placed({"KeySchema": schema}, origin))
 
 
-@dataclass(frozen=True, slots=True)
-class _Connector:
+class _Connector(Struct, frozen=True):
     source: Resource
     part: Part
     template: Template
@@ -151,8 +151,7 @@ def _state_canary_deploy(resource: Resource, component: Component) -> None:
         component.state("deploy.strategy", "canary", kind.origin)
 
 
-@dataclass(frozen=True, slots=True)
-class _Event:
+class _Event(Struct, frozen=True):
     resource: Resource
     component: Component
     name: str

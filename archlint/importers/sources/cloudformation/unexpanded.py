@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.extents import Extent, extent_of_files, extent_of_values

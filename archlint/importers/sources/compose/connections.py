@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping
 
+from msgspec import Struct
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass
 from archlint.importers.drafting.addresses import (
     Address,
     addresses,
@@ -31,8 +32,7 @@ _ADDRESS_WORDS = frozenset(
 _PEER_VARIABLE = re.compile(r"master|primary|replica|seed|cluster|quorum|zookeeper|^zoo_|etcd", re.IGNORECASE)
 
 
-@dataclass(frozen=True, slots=True)
-class ServiceConnection:
+class ServiceConnection(Struct, frozen=True):
     """The fact that a service has the address of the service `to`. `technology` is what the address implies."""
 
     to: str

@@ -8,8 +8,10 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from itertools import chain
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.phrases import listed, listed_names
-from archlint.common.records import dataclass, replace
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Exposure
 from archlint.importers.drafting.lone_copies import state_lone_copies
 from archlint.importers.drafting.names import as_name
@@ -56,8 +58,7 @@ _COUNTS = (INSTANCES, f"{INSTANCES}.min")
 _COMPLETED = "service_completed_successfully"
 
 
-@dataclass(slots=True)
-class _Connections:
+class _Connections(Struct):
     """What a service knows of others: their addresses, hints from variable names, and `depends_on` by technology."""
 
     addresses: dict[str, ServiceConnection]

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.sources.compose.interpolation import Text, fill_variables, interpolate, without_tokens
 from archlint.importers.sources.compose.layers import Layers, Scope
 from archlint.production.parts import Origin, Part, SourceFile
@@ -14,8 +15,7 @@ _LINE = re.compile(r"^[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*(?:=[ \t]*(
 _QUOTED = re.compile(r"'([^']*)'|\"((?:[^\"\\]|\\.)*)\"")
 
 
-@dataclass(frozen=True, slots=True)
-class Variable:
+class Variable(Struct, frozen=True):
     """A variable of a service's environment. `text` is None where it comes from whoever starts the service."""
 
     key: str

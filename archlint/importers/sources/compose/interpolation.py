@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.reading.tokens import TOKEN
 from archlint.production.parts import UNKNOWN_TEXT, PartlyKnown
 
@@ -19,8 +20,7 @@ _BEGIN = re.compile(r"\$(?:(\$)|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(:?[-?+]|\})?)")
 _INNER = re.compile(r"\$\$|\$\{|\}")
 
 
-@dataclass(frozen=True, slots=True)
-class Text:
+class Text(Struct, frozen=True):
     """A text with its variables filled in. `missing` are the variables without a value, each marked by UNKNOWN."""
 
     value: str

@@ -6,7 +6,8 @@ import re
 from collections.abc import Mapping
 from itertools import pairwise
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.technologies import (
     KnownTechnology,
@@ -84,8 +85,7 @@ _COMPANION_WORDS = frozenset(
 )  # fmt: skip
 
 
-@dataclass(frozen=True, slots=True)
-class Kind:
+class Kind(Struct, frozen=True):
     """The manifest section of a service, its technology if it is recognised, and the origin of that evidence."""
 
     section: Section

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.files.paths import is_absolute, with_slashes
 from archlint.production.parts import Part
 
@@ -15,8 +16,7 @@ _TARGET = r"(?:[A-Za-z]:(?=[/\\]))?[^:]*"
 _SHORT_SYNTAX = re.compile(rf"(?:({_SOURCE}):)?({_TARGET}):?(.*)", re.DOTALL)
 
 
-@dataclass(frozen=True, slots=True)
-class Volume:
+class Volume(Struct, frozen=True):
     """One mount. `source` is a name, a path of the host with forward slashes, or "" for an anonymous volume."""
 
     source: str

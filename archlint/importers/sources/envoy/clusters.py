@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Section
 from archlint.importers.drafting.names import as_name
 from archlint.importers.sources.envoy.fields import duration_of, field_at
@@ -16,8 +17,7 @@ _ADDRESS = re.compile(r"[\d.]+|[0-9a-fA-F]*:[0-9a-fA-F:]*")
 _PUBLIC = re.compile(r"(?:[\w-]+\.)+(?:com|net|org|io|dev|app|ai|cloud|co|eu|de|uk|gov|edu)\.?")
 
 
-@dataclass(slots=True)
-class Cluster:
+class Cluster(Struct):
     """An upstream cluster. `targets` are the names of the components behind its endpoints."""
 
     part: Part

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.methods import demands_a_key, names_a_write
 from archlint.importers.sources.envoy.fields import field_at, retry_conditions, settings_of
@@ -24,8 +25,7 @@ TELEMETRY_KEYS = ("access_log", "tracing", "stats_sinks", "http_tracer")
 """Keys whose clusters are used without a request that waits for them."""
 
 
-@dataclass(frozen=True, slots=True)
-class ClusterUse:
+class ClusterUse(Struct, frozen=True):
     """One use of a cluster. `is_async` means that no request waits for it."""
 
     cluster: str

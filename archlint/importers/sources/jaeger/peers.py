@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from typing import Literal
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.addresses import named_hosts
 from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.observed import is_bare_address
@@ -29,8 +30,7 @@ _HTTP_WRITES = frozenset({"put", "patch", "delete"})
 _HOSTS = ("server.address", "net.peer.name", "peer.hostname", "http.host", "net.sock.peer.name", "peer.address")
 
 
-@dataclass(frozen=True, slots=True)
-class Peer:
+class Peer(Struct, frozen=True):
     """The target of a span.
 
     `system` is a technology's slug or the span's name for the system, and empty for other peers. `host` is None if the
@@ -60,8 +60,7 @@ class Peer:
         return kind.slug if kind is not None and kind.section == self.section else None
 
 
-@dataclass(frozen=True, slots=True)
-class Message:
+class Message(Struct, frozen=True):
     """A message that a span publishes or consumes, with its broker and topic."""
 
     broker: Peer

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.parts import Origin, Part
 
 Key = tuple[str, str]
@@ -28,8 +29,7 @@ _READ_TAGS = frozenset(
 _KINDS = frozendict({"1": "internal", "2": "server", "3": "client", "4": "producer", "5": "consumer"})
 
 
-@dataclass(slots=True)
-class Span:
+class Span(Struct):
     """One span. `parent` is None for the root of a trace. `shared` marks a server span with its client's id."""
 
     key: Key

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.sources.kubernetes.annotations import is_canary, nginx_annotation
 from archlint.importers.sources.kubernetes.entry import Entry
 from archlint.production.containers import image_name

@@ -6,7 +6,10 @@ import re
 from collections.abc import Sequence, Set
 lazy from difflib import SequenceMatcher
 
-from archlint.common.records import dataclass, field, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
+from archlint.common.records import compare_without
 from archlint.importers.drafting.addresses import GivenSetting
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.sources.kubernetes.grouped_notes import note_objects
@@ -31,16 +34,15 @@ _ORDINAL = re.compile(r".+-\d+")
 _DOMAINS = frozenset({"com", "net", "org", "io", "dev", "app", "ai", "cloud", "co", "eu", "de", "uk", "local"})
 
 
-@dataclass(frozen=True, slots=True)
-class SinglePod:
+@compare_without("origin")
+class SinglePod(Struct, frozen=True):
     """The one pod of a StatefulSet that a Service selects, with the place of that selector."""
 
     name: str
-    origin: Origin = field(compare=False)
+    origin: Origin
 
 
-@dataclass(frozen=True, slots=True)
-class Target:
+class Target(Struct, frozen=True):
     """The component that a host name leads to, `through` a network if any. `reads_only`: it leads to read replicas."""
 
     name: str
@@ -153,8 +155,7 @@ class Directory:
         return self._targets.get((namespace, service))
 
 
-@dataclass(slots=True, eq=False)
-class ExternalService:
+class ExternalService(Struct, eq=False):
     """A Service that leads to a host outside the cluster."""
 
     item: Object

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.production.parts import Origin, Part
 
 
-@dataclass(frozen=True, slots=True)
-class Entry:
+class Entry(Struct, frozen=True):
     """A Service to which an Ingress, a route or a balancer sends requests from outside.
 
     `rule` is the route's rule with timeouts and retries. `through` names the ingress class or Gateway.

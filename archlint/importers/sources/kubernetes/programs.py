@@ -7,7 +7,8 @@ import re
 from collections.abc import Iterator
 from functools import partial
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.sources.kubernetes.configuration import config_map_value, expand_variables
 from archlint.importers.sources.kubernetes.directory import Directory
 from archlint.importers.sources.kubernetes.lifecycle import has_stop_hook

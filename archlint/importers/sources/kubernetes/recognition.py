@@ -5,8 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.operations.support import is_release
-from archlint.common.records import dataclass, replace
 from archlint.importers.drafting.technologies import KnownTechnology, Names, names_a_pooler, of_image, of_slug
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.products import identifying_names
@@ -63,8 +65,7 @@ _PORTS: Mapping[int, tuple[tuple[str, str], ...]] = frozendict(
 """Ports of known servers, each with the words that confirm it and the technology that each word means."""
 
 
-@dataclass(frozen=True, slots=True)
-class ContainerTechnology:
+class ContainerTechnology(Struct, frozen=True):
     """The technology that a container runs, and the origin of the evidence."""
 
     technology: KnownTechnology

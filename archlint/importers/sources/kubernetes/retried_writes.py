@@ -5,7 +5,8 @@ Sources: `HTTPRouteRetry` of the Gateway API; "Retries" in the reference of Link
 
 from __future__ import annotations
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.declared import declared_mesh_calls
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.methods import matches_a_write, names_a_write
@@ -18,8 +19,7 @@ SERVICE_PROFILE = "ServiceProfile.linkerd.io"
 _LINKERD_ANNOTATIONS = ("retry.linkerd.io/http", "retry.linkerd.io/timeout", "retry.linkerd.io/limit")
 
 
-@dataclass(frozen=True, slots=True)
-class _RetryPolicy:
+class _RetryPolicy(Struct, frozen=True):
     """The retries of a route.
 
     `failures` may follow a write. `retries` excludes the first attempt, and is None if unknown.

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.common.phrases import listed_names
-from archlint.common.records import dataclass, replace
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft
 from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.quantities import share
@@ -40,8 +42,7 @@ TRIGGERS: Mapping[str, str] = frozendict(
 )  # fmt: skip
 
 
-@dataclass(frozen=True, slots=True)
-class Metric:
+class Metric(Struct, frozen=True):
     """What an autoscaler watches: the manifest's word for it, and the target utilisation from 0 to 1."""
 
     metric: str | None
@@ -50,8 +51,7 @@ class Metric:
     container: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Scaler:
+class Scaler(Struct, frozen=True):
     """An autoscaler with its bounds; None is no bound or an unknown one. `at_least` and `at_most` are their origins."""
 
     least: int | None
@@ -77,8 +77,7 @@ class Scaler:
         return [(watched.metric, watched.container) for watched in self.metrics if watched.metric and watched.target]
 
 
-@dataclass(frozen=True, slots=True)
-class ReplicaBounds:
+class ReplicaBounds(Struct, frozen=True):
     """The fewest and most pods of a workload. Both are equal if nothing scales it."""
 
     least: int

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Component, Section
 from archlint.importers.drafting.technologies import (
     WORKERS,
@@ -26,8 +25,7 @@ from archlint.production.objects import Objects
 STORES = frozenset({"datastores", "caches", "brokers"})
 
 
-@dataclass(slots=True, eq=False)
-class Workload(deployed.Workload):
+class Workload(deployed.Workload, eq=False):
     """A workload during drafting. `name` is that of its component, and `runs` is its known technology."""
 
     section: Section

@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import re
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.knowledge.metrics.mapping import PER_SECOND, unit_of
 
 _STRING = r"""(?:"[^"]*+"|'[^']*+'|`[^`]*+`)"""
@@ -44,21 +45,18 @@ _OUTCOME_WORDS = _AVAILABILITY_WORDS | {
 }  # fmt: skip
 
 
-@dataclass(frozen=True, slots=True)
-class Availability:
+class Availability(Struct, frozen=True):
     """An indicator whose bad requests are those that fail."""
 
 
-@dataclass(frozen=True, slots=True)
-class Latency:
+class Latency(Struct, frozen=True):
     """An indicator whose good requests take at most `seconds`. `quantile` is their share, if it sets one."""
 
     seconds: float
     quantile: float | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Unclassified:
+class Unclassified(Struct, frozen=True):
     why: str
 
 

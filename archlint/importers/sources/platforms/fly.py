@@ -8,7 +8,8 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterator
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.drafting import quantities
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft
 from archlint.importers.drafting.importer import Importer

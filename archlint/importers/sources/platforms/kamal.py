@@ -8,8 +8,9 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from archlint.common.name_words import words_of_name
-from archlint.common.records import replace
 from archlint.importers.drafting.configuration import settings_in_arguments, settings_in_variable, words_of
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft
 from archlint.importers.drafting.importer import Importer

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.observed import ObservedGraph, is_outside
@@ -18,8 +19,7 @@ _REQUEST_PROTOCOLS = ("http", "grpc")
 """Protocols whose rates count requests. The rates of other protocols count bytes."""
 
 
-@dataclass(frozen=True, slots=True)
-class Node:
+class Node(Struct, frozen=True):
     """A node of the graph. `where` is its namespace. `is_service` means that traffic only passes through it."""
 
     name: str

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.draft import Draft, Section
 from archlint.importers.drafting.observed import ObservedGraph, store_by_name
 from archlint.production.parts import Origin, Part, SourceFile
@@ -30,8 +31,7 @@ _PLACEHOLDER_NAMES = frozenset(
 _SAMPLE_SIZE = 20
 
 
-@dataclass(frozen=True, slots=True)
-class Series:
+class Series(Struct, frozen=True):
     """One series, whose labels say who calls whom. `value` is None if it is not a number."""
 
     labels: Mapping[str, str]

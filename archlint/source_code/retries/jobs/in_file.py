@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import cache
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.knowledge.retries import RetryLibrary, retry_facts
 from archlint.source_code.retries.application import ApplicationCode, CodeClass
 from archlint.source_code.retries.following import terms_of

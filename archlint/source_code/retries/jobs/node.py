@@ -6,7 +6,8 @@ import re
 from collections.abc import Iterator
 from functools import lru_cache
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.knowledge.retries import retry_facts
 from archlint.source_code.retries.application import ApplicationCode
 from archlint.source_code.retries.attempts import AttemptTracer

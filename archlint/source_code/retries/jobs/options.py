@@ -6,7 +6,9 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 
-from archlint.common.records import dataclass, replace
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.knowledge.retries import RetryLibrary, retry_facts
 from archlint.source_code.retries.application import ApplicationCode, CodeClass
 from archlint.source_code.retries.following import call_of, terms_of, value_of
@@ -21,8 +23,7 @@ _PRIVATE = re.compile(r"\s*+(?:private\b|(?:def )?_(?!_))")
 _PRIVATE_SECTION = re.compile(r"^[ \t]*+(private|public|class|module)(?: [A-Z<].*)?$", re.MULTILINE)
 
 
-@dataclass(frozen=True, slots=True)
-class JobOption:
+class JobOption(Struct, frozen=True):
     """An option at `place`, whose value comes from `lines`. Equal options have an equal `spelling`."""
 
     spelling: int
@@ -33,8 +34,7 @@ class JobOption:
     is_timeout: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Job:
+class Job(Struct, frozen=True):
     """A job, with the `classes`, `calls` and global `settings` that configure it.
 
     Its code is `scope`, or else the whole trace.

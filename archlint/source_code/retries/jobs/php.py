@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.knowledge.retries import retry_facts
 from archlint.source_code.retries.application import ApplicationCode, CodeClass
 from archlint.source_code.retries.attempts import AttemptTracer

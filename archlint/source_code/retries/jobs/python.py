@@ -6,7 +6,8 @@ import re
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.knowledge.retries import RetryLibrary, retry_facts
 from archlint.source_code.retries.application import ApplicationCode, CodeClass, class_of
 from archlint.source_code.retries.attempts import AttemptTracer, class_names

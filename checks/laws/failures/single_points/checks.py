@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cuts import SinglePoint
 from archlint.analysis.availability.domains import Domain
@@ -26,7 +28,6 @@ from archlint.checks.laws.failures.single_points.messages import (
 )
 from archlint.checks.laws.failures.single_points.placement_fixes import remedy_for_domain, remedy_for_zone
 from archlint.checks.laws.failures.single_points.severities import grade_of, is_reported, severity_of
-from archlint.common.records import replace
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -5,6 +5,8 @@ The advice names every step: a second node alone would only be an independent co
 
 from __future__ import annotations
 
+from msgspec import Struct
+
 from archlint.analysis.formulas.quorums import majority
 from archlint.analysis.load.instances import zones
 from archlint.analysis.other_instances import DespiteCopies
@@ -43,7 +45,6 @@ from archlint.checks.fixes.settings import set_settings
 from archlint.checks.fixes.shard_counts import possible_shard_count
 from archlint.checks.fixes.zone_lists import zones_to_state
 from archlint.checks.laws.failures.single_points.causes import Weakness, weakness_of
-from archlint.common.records import dataclass
 from archlint.fix import implied_edit
 from archlint.plugin import (
     NONE,
@@ -60,8 +61,7 @@ from archlint.plugin import (
 lazy from archlint.checks.fixes.spare_replicas import copies_with_a_spare, edit_copies
 
 
-@dataclass(frozen=True, slots=True)
-class Advice:
+class Advice(Struct, frozen=True):
     """A `fix` and the first `field` that it changes.
 
     The field is the place of the finding, and so is part of its fingerprint.

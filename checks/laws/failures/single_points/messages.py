@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
+from msgspec.structs import replace
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cuts import SinglePoint, is_wide
 from archlint.analysis.availability.domains import Domain
@@ -63,7 +65,6 @@ from archlint.checks.laws.failures.single_points.severities import (
     surely_exceeds_budget,
 )
 from archlint.common.phrases import listed, listed_names, upper_first
-from archlint.common.records import replace
 from archlint.common.time_units import YEAR
 from archlint.fix import in_lower_case, manual_step
 from archlint.plugin import (

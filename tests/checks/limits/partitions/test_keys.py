@@ -6,8 +6,8 @@ import json
 import re
 
 import pytest
+from msgspec.structs import replace
 
-from archlint.common.records import replace
 from archlint.engine.fixes.trials import with_values
 from archlint.engine.linting import load_and_link
 from archlint.engine.loading import load_workspace

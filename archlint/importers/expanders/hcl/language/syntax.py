@@ -5,27 +5,24 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from functools import cached_property
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.production.parts import Origin
 
 
-@dataclass(frozen=True, slots=True)
-class Literal:
+class Literal(Struct, frozen=True):
     data: str | int | float | bool | None
 
 
-@dataclass(frozen=True, slots=True)
-class Broken:
+class Broken(Struct, frozen=True):
     """An expression that cannot be parsed. Its value is unknown."""
 
 
-@dataclass(frozen=True, slots=True)
-class Name:
+class Name(Struct, frozen=True):
     name: str
 
 
-@dataclass(frozen=True, slots=True)
-class Index:
+class Index(Struct, frozen=True):
     """`source.key` or `source[key]`."""
 
     source: Expression
@@ -33,8 +30,7 @@ class Index:
     in_brackets: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Splat:
+class Splat(Struct, frozen=True):
     """`source[*].a.b`, where `each` is `.a.b` of the name `SPLAT_ITEM`."""
 
     source: Expression
@@ -44,8 +40,7 @@ class Splat:
 SPLAT_ITEM = "*"
 
 
-@dataclass(frozen=True, slots=True)
-class Call:
+class Call(Struct, frozen=True):
     """A function, or an operator under its sign. With `expands`, the last argument is a list of arguments."""
 
     name: str
@@ -53,25 +48,21 @@ class Call:
     expands: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Conditional:
+class Conditional(Struct, frozen=True):
     condition: Expression
     then: Expression
     otherwise: Expression
 
 
-@dataclass(frozen=True, slots=True)
-class ListOf:
+class ListOf(Struct, frozen=True):
     items: tuple[Expression, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class ObjectOf:
+class ObjectOf(Struct, frozen=True):
     entries: tuple[tuple[Expression, Expression, Origin | None], ...]
 
 
-@dataclass(frozen=True, slots=True)
-class For:
+class For(Struct, frozen=True):
     """A `for` expression. `names` are those of the key, which may be empty, and of the item.
 
     Without `key` it makes a list.
@@ -85,8 +76,7 @@ class For:
     groups: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Template:
+class Template(Struct, frozen=True):
     parts: tuple[Expression, ...]
 
 
@@ -128,8 +118,7 @@ class Attribute:
         return expression.data if isinstance(expression, Literal) and isinstance(expression.data, str) else None
 
 
-@dataclass(slots=True)
-class Block:
+class Block(Struct):
     """A block, or a whole file. With `is_open`, a part of it cannot be parsed, so a missing attribute is unknown."""
 
     type: str = ""

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.expanders.hcl.language.limits import MAX_NESTING
 from archlint.importers.expanders.hcl.language.syntax import (
     Broken,
@@ -22,8 +23,7 @@ _ESCAPED = {"\\n": "\n", "\\r": "\r", "\\t": "\t"}
 _INDENT = re.compile(r"\n([ \t]*+)(?![\r\n])")
 
 
-@dataclass(frozen=True, slots=True)
-class Marker:
+class Marker(Struct, frozen=True):
     """`${...}` or `%{...}`. `kind` is value, if, else, for or end."""
 
     kind: str

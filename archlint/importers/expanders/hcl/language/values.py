@@ -8,7 +8,8 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from decimal import Decimal
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.expanders.hcl.language.limits import check_size
 from archlint.importers.reading.tokens import TOKEN, is_set_by_pipeline
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
@@ -33,8 +34,7 @@ class EvaluationError(Exception):
     """Terraform would report an error here. `try` and `can` catch it; else the value is unknown."""
 
 
-@dataclass(frozen=True, slots=True)
-class Derivation:
+class Derivation(Struct, frozen=True):
     """How an unknown value was computed: by an `operation` on `operands`.
 
     `candidates` are values that it may equal, or take its entries from. With `key`, it is that entry of a candidate.
@@ -46,8 +46,7 @@ class Derivation:
     key: Value | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Unknown:
+class Unknown(Struct, frozen=True):
     """An unknown value. For a collection, `item` is what each item looks like. `options` are its likely values."""
 
     text: str = GAP

@@ -7,7 +7,8 @@ import re
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT
@@ -23,8 +24,7 @@ _OTHER_PROTOCOL = re.compile(r"^(?:uwsgi|fastcgi|grpc|scgi)_")
 _MAX_DEPTH = 20
 
 
-@dataclass(slots=True)
-class _Directive:
+class _Directive(Struct):
     name: str
     value: Value
     inner: list[_Directive] = field(default_factory=list)

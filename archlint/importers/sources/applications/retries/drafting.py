@@ -6,9 +6,11 @@ import posixpath
 from collections.abc import Sequence
 from functools import cache
 
+from msgspec import Struct
+from msgspec.structs import replace
+
 from archlint.analysis.timing.library_defaults import JOB_QUEUES, JOB_QUEUES_SUFFIX
 from archlint.common.name_words import words_of_name
-from archlint.common.records import dataclass, replace
 from archlint.files.log import debug
 from archlint.files.paths import relative_path
 from archlint.importers.drafting.declared import settings_of
@@ -44,8 +46,7 @@ lazy from archlint.source_code.tracing.terms import CodeLine
 _LOST_RESPONSE = ["timeout", "reset"]
 
 
-@dataclass(frozen=True, slots=True)
-class _Workload:
+class _Workload(Struct, frozen=True):
     component: Component
     application: Application
 

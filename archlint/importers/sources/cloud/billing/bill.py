@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
-from archlint.common.records import dataclass
+from msgspec import Struct
+
 from archlint.importers.drafting.draft import INSTANCES, Statement
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.sources.cloud.facts import state_setting
@@ -27,8 +28,7 @@ def text(value: Value, default: str) -> str:
     return "unknown" if value.is_hidden else value.text() or default
 
 
-@dataclass(frozen=True, slots=True)
-class MachinePool:
+class MachinePool(Struct, frozen=True):
     """A group of equal machines. `machine` may end with words for its variant. `disks` are per machine."""
 
     machine: str

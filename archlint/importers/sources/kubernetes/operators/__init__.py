@@ -18,7 +18,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.common.records import replace
+from msgspec.structs import replace
+
 from archlint.importers.drafting.verdicts import state_verdicts
 from archlint.importers.sources.kubernetes.directory import Directory, Target
 from archlint.importers.sources.kubernetes.grouped_notes import note_objects

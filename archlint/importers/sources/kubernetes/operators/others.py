@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from msgspec import Struct
+
 from archlint.analysis.settings.configuration import size
-from archlint.common.records import dataclass
 from archlint.importers.drafting.draft import Component, Section
 from archlint.importers.drafting.startup import last_heap
 from archlint.importers.sources.kubernetes.amounts import amount
@@ -30,8 +31,7 @@ EACH = "*"
 KeyPath = tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class OperatorSchema:
+class OperatorSchema(Struct, frozen=True):
     """The paths of the settings in one kind of resource.
 
     `services` and `replica_services` are the names of the Services for the primary and for replicas, with `{}` for the

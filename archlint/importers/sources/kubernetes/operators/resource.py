@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping
 
-from archlint.common.records import dataclass, field
+from msgspec import Struct, field
+
 from archlint.importers.drafting.draft import Component, Draft, Section
 from archlint.importers.drafting.quantities import size
 from archlint.importers.sources.kubernetes.amounts import amount, number
@@ -17,8 +18,7 @@ from archlint.production.parts import Origin, Part
 _BACKUP_TOOLS = (".velero.io", ".k8up.io", ".kio.kasten.io", ".stash.appscode.com", "RecurringJob.longhorn.io")
 
 
-@dataclass(frozen=True, slots=True)
-class DraftContext:
+class DraftContext(Struct, frozen=True):
     """The objects, the directory and the draft that are needed to draft a resource."""
 
     objects: Objects
@@ -26,8 +26,7 @@ class DraftContext:
     draft: Draft
 
 
-@dataclass(slots=True, eq=False)
-class Resource:
+class Resource(Struct, eq=False):
     """A component that a custom resource asks an operator to run.
 
     `services` are its Service names, each with whether it leads to read-only replicas. `state` writes the resource's
