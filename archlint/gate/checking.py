@@ -21,11 +21,11 @@ from archlint.gate.snapshots.rewriting import Rewrite, rewritten_sources
 from archlint.manifest.text.decoding import decode
 lazy from archlint.engine.request import Request
 lazy from archlint.files.revision import Difference, Revision
+lazy from archlint.gate.cached_snapshots import CachedSnapshots
 lazy from archlint.gate.context import GateContext
 lazy from archlint.gate.diff.edited_origins import origin_overrides
 lazy from archlint.gate.snapshot_inputs import SnapshotInput
 lazy from archlint.gate.snapshots.added_loads import JoinedSystems, may_be_measured
-lazy from archlint.gate.snapshots.cached_snapshots import CachedSnapshots
 lazy from archlint.gate.snapshots.unapplied import unapplied_paths
 lazy from archlint.manifest.text.reader import OriginOverride
 
