@@ -23,18 +23,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.words import word_list
 from archlint.manifest.origins import origins_of
 from archlint.manifest.text.writing import flow, scalar
-from archlint.system.elements import (
-    NONE,
-    Broker,
-    Cache,
-    Component,
-    Datastore,
-    External,
-    Service,
-    System,
-    Topic,
-    stated,
-)
+from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, External, Service, System, Topic, stated
 from archlint.system.workspace import link
 
 _MAX_NAMES = 3

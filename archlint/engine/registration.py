@@ -10,13 +10,7 @@ from msgspec import Struct, field
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.engine.findings.results import Fault
-from archlint.engine.registry.plugins import (
-    EntryPoint,
-    PluginError,
-    configuration_of,
-    find_entry_points,
-    load_modules,
-)
+from archlint.engine.registry.plugins import EntryPoint, PluginError, configuration_of, find_entry_points, load_modules
 from archlint.engine.registry.registry import Registry
 from archlint.engine.running.deferral import deferred_checks
 from archlint.files.tree import DISK

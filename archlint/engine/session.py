@@ -19,12 +19,7 @@ from archlint.engine.request import Request, settings_finder
 from archlint.engine.suppression.admission import Admits, admit_all
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import read_sources
-from archlint.files.discovery import (
-    NoteCallback,
-    Source,
-    ignore_note,
-    may_cite_code,
-)
+from archlint.files.discovery import NoteCallback, Source, ignore_note, may_cite_code
 from archlint.files.live_manifests import is_live
 from archlint.knowledge.dates import OLD_DATA, note_on_age
 lazy from archlint.engine.caching.reports import ReportCache

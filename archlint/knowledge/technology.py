@@ -1,7 +1,6 @@
 """A technology and its documented limits, as data.
 
-Light on purpose: a manifest that uses three technologies pays for three small files and nothing else. Named tuples,
-because a start pays for the making of each class, and a dataclass takes several times as long to make.
+Light on purpose: a manifest that uses three technologies pays for three small files and nothing else.
 """
 
 from __future__ import annotations

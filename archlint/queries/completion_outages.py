@@ -20,12 +20,7 @@ from archlint.analysis.requests.units import units_of
 from archlint.analysis.unhandled_messages import end_of_deliveries
 from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.values import Known
-from archlint.analysis.work_outages import (
-    arrival_rate,
-    catch_up_after_outage,
-    stopping_failure,
-    tolerated_downtime,
-)
+from archlint.analysis.work_outages import arrival_rate, catch_up_after_outage, stopping_failure, tolerated_downtime
 from archlint.engine.findings.places import route_of
 from archlint.plugin import show
 from archlint.system.elements import Call, Component, Consume, Element, External, Flow, Service, stated

@@ -14,17 +14,7 @@ from archlint.analysis.technology import runs
 from archlint.checks.capabilities.breaches import Breach
 from archlint.checks.fixes.outboxes import advise_instead_of_drop
 from archlint.common.time_units import DAY
-from archlint.plugin import (
-    ERROR,
-    Component,
-    Datastore,
-    Related,
-    Service,
-    Topic,
-    Unknown,
-    show,
-    stated,
-)
+from archlint.plugin import ERROR, Component, Datastore, Related, Service, Topic, Unknown, show, stated
 
 _SERVER_TLS_SETTINGS = ("ssl", "sslmode", "tls", "TransitEncryptionEnabled")
 _DRIVER_TLS_SETTINGS = ("sslmode", "PGSSLMODE")

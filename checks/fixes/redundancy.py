@@ -18,11 +18,7 @@ from archlint.analysis.replication.counts import (
 )
 from archlint.analysis.replication.documented_setups import Setup
 from archlint.analysis.replication.failover import provider_fails_over
-from archlint.analysis.replication.topology import (
-    Topology,
-    fits_topology,
-    topology_of,
-)
+from archlint.analysis.replication.topology import Topology, fits_topology, topology_of
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.settings.switches import SwitchSetting, disabled_failover
 from archlint.analysis.technology import behaves, known_technology, mode_of, runs, tier_in
@@ -33,11 +29,7 @@ from archlint.checks.fixes.alternatives import (
     quoted_on_each,
     with_alternative,
 )
-from archlint.checks.fixes.redundant_setups import (
-    ASYNCHRONOUS_PAIR,
-    AUTOMATIC_FAILOVER,
-    setup_of,
-)
+from archlint.checks.fixes.redundant_setups import ASYNCHRONOUS_PAIR, AUTOMATIC_FAILOVER, setup_of
 from archlint.checks.fixes.replication import (
     advise_synchronous_writes,
     cannot_wait_for_a_replica,

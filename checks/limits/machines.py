@@ -10,16 +10,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import states_only_machines
 from archlint.checks.limits.sentences import rate_with_noun
 from archlint.fix import manual_step
-from archlint.plugin import (
-    INFO,
-    WARNING,
-    Component,
-    Evidence,
-    Finding,
-    check,
-    either,
-    show,
-)
+from archlint.plugin import INFO, WARNING, Component, Evidence, Finding, check, either, show
 lazy from archlint.analysis.costs.estimated_capacity import UNITS, estimated_use
 
 _FIELDS = {"reads": "capacity.reads", "writes": "capacity.writes", "messages": "capacity.rate"}

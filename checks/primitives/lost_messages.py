@@ -5,13 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.lost_messages import (
-    ORDINARY_OUTAGE,
-    cause_that_needs,
-    dropping_field,
-    early_ends,
-    is_in_memory,
-)
+from archlint.analysis.lost_messages import ORDINARY_OUTAGE, cause_that_needs, dropping_field, early_ends, is_in_memory
 from archlint.analysis.primitives.joint_writes import writes_with
 from archlint.checks.fixes.dead_letter_queues import without_a_queue
 from archlint.checks.fixes.outboxes import advise_failing, can_use_outbox

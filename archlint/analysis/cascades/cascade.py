@@ -17,14 +17,7 @@ from archlint.analysis.cascades.answers import Connection, FailureRates, Late
 from archlint.analysis.cascades.contention import Contention, by_call, can_fill, has_workers_or_pools
 from archlint.analysis.cascades.delays import Delays, DelaySources
 from archlint.analysis.cascades.ejection import EjectedComponent, ejected, ejecting
-from archlint.analysis.cascades.limits import (
-    Use,
-    fullest_use,
-    limit_use,
-    serves_under_overload,
-    use_at_peak,
-    use_of,
-)
+from archlint.analysis.cascades.limits import Use, fullest_use, limit_use, serves_under_overload, use_at_peak, use_of
 from archlint.analysis.cascades.loss import Loss as Loss
 from archlint.analysis.cascades.loss import OutageModel as OutageModel
 from archlint.analysis.cascades.loss import (

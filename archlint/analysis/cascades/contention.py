@@ -39,18 +39,7 @@ from archlint.analysis.timing.proxies import longest_wait
 from archlint.analysis.timing.retry_policy import request_limit_on
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.values import Known
-from archlint.system.elements import (
-    Cache,
-    Call,
-    Caller,
-    Component,
-    Job,
-    Network,
-    Publish,
-    Service,
-    present,
-    stated,
-)
+from archlint.system.elements import Cache, Call, Caller, Component, Job, Network, Publish, Service, present, stated
 from archlint.system.implied_calls import ways_in
 
 POOLS_IN_A_ROW = 8

@@ -17,15 +17,7 @@ from archlint.analysis.load.rates.propagation import NOTHING, Amount
 from archlint.analysis.usage.capacities import Amounts, capacity_usages, limit_shares, rate_of
 from archlint.analysis.usage.model import fullest
 from archlint.analysis.usage.survivors import Outage, Scenario
-from archlint.system.elements import (
-    Broker,
-    Cache,
-    Component,
-    Datastore,
-    External,
-    Network,
-    Service,
-)
+from archlint.system.elements import Broker, Cache, Component, Datastore, External, Network, Service
 
 
 class Use(Struct, frozen=True):

@@ -14,12 +14,7 @@ from msgspec import Struct
 
 from archlint.analysis.cascades.occupancy import FullPool
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.connections.callers import (
-    calls_at,
-    calls_to,
-    is_pooler,
-    pooler_of,
-)
+from archlint.analysis.load.connections.callers import calls_at, calls_to, is_pooler, pooler_of
 from archlint.analysis.load.connections.poolers import keeps_sessions, server_pools, wait_for_a_connection
 from archlint.analysis.technology import served_at
 from archlint.analysis.timing.retry_policy import request_limit_on

@@ -29,11 +29,7 @@ from archlint.analysis.load.consumers import (
 from archlint.analysis.load.instances import estimated_rate, most_runs, replica_concurrency
 from archlint.analysis.load.partition_keys import key_of
 from archlint.analysis.load.partitions.busiest_units import busiest_unit
-from archlint.analysis.load.partitions.hot_keys import (
-    is_spread_by_key,
-    keys_of_unknown_spread,
-    partitions_of,
-)
+from archlint.analysis.load.partitions.hot_keys import is_spread_by_key, keys_of_unknown_spread, partitions_of
 from archlint.analysis.load.partitions.key_data import lacks_largest_value, most_under_one_key, record_size
 from archlint.analysis.load.rates.known_load import assumed_load
 from archlint.analysis.load.topics.consumer_demand import must_handle

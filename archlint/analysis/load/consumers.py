@@ -17,13 +17,7 @@ from archlint.analysis.load.instances import (
     replica_concurrency,
 )
 from archlint.analysis.load.partition_keys import key_of
-from archlint.analysis.load.plausibility import (
-    ConsumerGroup,
-    ConsumerRate,
-    ParallelWork,
-    believe,
-    states_order,
-)
+from archlint.analysis.load.plausibility import ConsumerGroup, ConsumerRate, ParallelWork, believe, states_order
 from archlint.analysis.load.rate_limits import admitted
 from archlint.analysis.memo import once
 from archlint.analysis.protections.model import Shortfall

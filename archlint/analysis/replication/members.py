@@ -8,14 +8,7 @@ from msgspec import Struct
 
 from archlint.analysis.formulas.quorums import majority
 from archlint.analysis.modes import word_in
-from archlint.analysis.technology import (
-    behaves,
-    does,
-    is_home_made,
-    mode_of,
-    running,
-    slug_of,
-)
+from archlint.analysis.technology import behaves, does, is_home_made, mode_of, running, slug_of
 from archlint.analysis.values import Known, Unknown
 from archlint.knowledge.catalogue import Catalogue
 from archlint.system.elements import NONE, Component, Topic, present, stated

@@ -32,11 +32,7 @@ from archlint.analysis.replication.members import (
     voters_of,
     writes_ask_a_majority,
 )
-from archlint.analysis.replication.topology import (
-    Topology,
-    topology_of,
-    votes_only_on_failover,
-)
+from archlint.analysis.replication.topology import Topology, topology_of, votes_only_on_failover
 from archlint.analysis.settings.switches import switched_off
 from archlint.analysis.technology import behaves
 from archlint.analysis.timing.proxies import has_standby

@@ -19,13 +19,7 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.rates.propagation import NOTHING, Amount, RunningSum, Terms, solve_sums
 from archlint.analysis.requests.links import link_of, stated_links_from
 from archlint.analysis.requests.optional_caches import store_behind_optional_cache
-from archlint.analysis.requests.units import (
-    causes_of,
-    flows_into,
-    is_for_each_message,
-    may_make,
-    restriction_of,
-)
+from archlint.analysis.requests.units import causes_of, flows_into, is_for_each_message, may_make, restriction_of
 from archlint.analysis.technology import served_at
 from archlint.analysis.timing.latency import Latencies
 from archlint.analysis.usage.capacities import Amounts, capacity_usages, limit_shares

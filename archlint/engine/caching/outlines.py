@@ -20,17 +20,7 @@ from archlint.engine.reporting.redaction import may_quote_credentials
 from archlint.engine.running.plain_calls import is_plain_call
 from archlint.files.disk_cache import digest
 from archlint.manifest.loading import Loaded, load_document
-from archlint.system.elements import (
-    Component,
-    Consume,
-    External,
-    Outside,
-    Publish,
-    System,
-    Topic,
-    given,
-    present,
-)
+from archlint.system.elements import Component, Consume, External, Outside, Publish, System, Topic, given, present
 from archlint.system.mentions import mentions
 from archlint.system.spellings import only_topic
 from archlint.system.workspace import link

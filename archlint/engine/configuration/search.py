@@ -9,13 +9,7 @@ from typing import Any
 
 from msgspec import Struct
 
-from archlint.engine.configuration.file import (
-    NAMES,
-    PYPROJECT,
-    ConfigurationFile,
-    Mistake,
-    read,
-)
+from archlint.engine.configuration.file import NAMES, PYPROJECT, ConfigurationFile, Mistake, read
 from archlint.files.boundary import repository_with, root_of, why_outside
 from archlint.files.discovery import shown_path
 from archlint.files.errors import UsageError

@@ -52,8 +52,6 @@ class ListedEdit(Struct, frozen=True):
     """The other component or link that had the value `before`, and whose work the owner takes over."""
     quoted_owners: tuple[str, ...] = ()
     """All owners as a sentence names them. It may be empty if `owner` is a plain name."""
-    owner_names: tuple[str, ...] = ()
-    """The names in `owner`, such as both ends of a call. It may be empty if `owner` is a plain name."""
     owner_has_noun: bool = False
     """Whether `owner` already says what it is, as in `flow buy`."""
 

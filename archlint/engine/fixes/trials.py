@@ -19,6 +19,7 @@ from archlint.engine.linting import check_linked
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.running.advised_values import ReadValues, UnfitValueError, fields_of, with_fields
 from archlint.engine.suppression.admission import admit_all
+from archlint.engine.suppression.worsened_findings import is_worse_for_gate
 from archlint.engine.trials import LinkedManifests, Trials, TrialScope, with_edits
 from archlint.manifest.loading import Loaded
 from archlint.manifest.overrides import AssumedSpans
@@ -31,7 +32,6 @@ lazy from archlint.engine.configuration.settings import SettingsOf
 lazy from archlint.engine.registry.registry import Registry
 lazy from archlint.engine.request import Request
 lazy from archlint.engine.running.trial_budget import TrialBudget
-lazy from archlint.engine.suppression.worsened_findings import is_worse_for_gate
 
 
 class FixTrials:
@@ -57,7 +57,8 @@ class FixTrials:
         self._read: ReadValues = {}
         self.systems = linked.workspace.systems
         self._size = linked.size
-        self._trials = cache(lambda system: Trials(partial(self._findings_with, system), _is_worse))
+        # The gate will check the applied fix, so its definition of "worse" counts.
+        self._trials = cache(lambda system: Trials(partial(self._findings_with, system), is_worse_for_gate))
 
     def run(self, system: System, values: Sequence[AdvisedValue]) -> list[ReportedFinding] | None:
         """Return the warnings and errors that these values add or make worse, the most urgent first.
@@ -103,11 +104,6 @@ class FixTrials:
         copy = with_edits(self._linked, edited)
         trial = TrialScope(self._codes, is_affected)
         return check_linked(copy, self._request, self._settings_of, self._registry, admit_all, trial=trial)[0]
-
-
-def _is_worse(finding: ReportedFinding, before: ReportedFinding) -> bool:
-    """Return whether the gate would call the finding worse, because the gate will check the applied fix."""
-    return is_worse_for_gate(finding, before)
 
 
 def with_values(file: Loaded, values: Sequence[AdvisedValue], read: ReadValues | None = None) -> Loaded:

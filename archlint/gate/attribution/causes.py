@@ -21,13 +21,7 @@ from archlint.gate.attribution.edit_words import (
     is_in_new_object,
 )
 from archlint.gate.diff.changed_values import ChangedValue, starts_next_block, values_by_line
-from archlint.gate.diff.fields import (
-    SETTINGS,
-    ChangedField,
-    line_of_deletion,
-    overlap,
-    single_values,
-)
+from archlint.gate.diff.fields import SETTINGS, ChangedField, line_of_deletion, overlap, single_values
 from archlint.gate.diff.line_values import HEADING, assignments_on
 from archlint.gate.diff.lines import ChangedFile, safe_to_show
 from archlint.manifest.text.credentials import names_a_secret

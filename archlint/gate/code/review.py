@@ -12,12 +12,7 @@ from archlint.gate.change_checks.runs import ChangeCheckRun
 from archlint.gate.code.cited import report_edits
 from archlint.gate.code.edited import EditedCitedValue, edited_values
 from archlint.gate.code.manifests import CitingManifests
-from archlint.gate.code.origins import (
-    dropped_origins,
-    missing_code,
-    report_unchecked_citations,
-    wrong_new_origins,
-)
+from archlint.gate.code.origins import dropped_origins, missing_code, report_unchecked_citations, wrong_new_origins
 from archlint.gate.code.retried import RetriedWriteReview
 from archlint.gate.code.uncited import report_new_work
 from archlint.production.cited_code import ChangedCode, UncitedPayment

@@ -15,7 +15,7 @@ from archlint.gate.diff.classified_edits import ClassifiedEdit, ClassifiedEdits
 from archlint.gate.diff.effects import effect_of, safeguards_in
 from archlint.gate.diff.fields import LINKING_KEYS, SETTINGS, ChangedField, line_of_deletion
 from archlint.gate.diff.lines import ChangedFile, safe_to_show
-from archlint.gate.diff.owners import FieldOwner, ends_of, label_of, names_of, owner_of
+from archlint.gate.diff.owners import FieldOwner, ends_of, label_of, owner_of
 from archlint.gate.matching.elements import TOPICS, ElementId
 from archlint.gate.snapshots.rewriting import FieldLocation
 from archlint.gate.snapshots.values import FieldValue, as_text, field_at
@@ -118,7 +118,6 @@ class EditList:
             is_stated=edit.is_declared,
             former_owner=edit.former_owner,
             quoted_owners=(label_of(owner, snapshot, is_quoted=True),),
-            owner_names=names_of(owner, snapshot),
             owner_has_noun=owner.is_labelled_with_noun,
         )
 

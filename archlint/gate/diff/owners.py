@@ -69,14 +69,6 @@ def ends_of(link: FieldOwner, snapshot: SystemSnapshot) -> list[tuple[str, str]]
     return [(target, source) for source, target in ends] if link.kind == "consumes" else ends
 
 
-def names_of(owner: FieldOwner, snapshot: SystemSnapshot) -> tuple[str, ...]:
-    """Return the names in an owner's label, such as both ends of a link, or an operation and its service."""
-    if owner.is_link:
-        return tuple([name for ends in ends_of(owner, snapshot) for name in ends])
-    names = tuple(map(str, owner.path[1::2]))  # a path alternates between sections and names
-    return ("/".join(names),) if owner.kind == TOPICS else names
-
-
 def label_of(owner: FieldOwner, snapshot: SystemSnapshot, *, is_quoted: bool = False) -> str:
     """Return how reports name an owner: `web`, `events/placed`, `web -> orders`, `flow buy`, `the system`."""
 

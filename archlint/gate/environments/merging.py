@@ -19,13 +19,7 @@ from archlint.files.discovery import Source
 from archlint.files.inventory import EnvironmentPair
 from archlint.gate.deciding.new_findings import SUPPRESSOR_NAME
 from archlint.gate.matching.findings import FindingMatches
-from archlint.gate.result import (
-    AdditionalResult,
-    ChangeSummary,
-    ComparedEnvironments,
-    EnvironmentResult,
-    GateResult,
-)
+from archlint.gate.result import AdditionalResult, ChangeSummary, ComparedEnvironments, EnvironmentResult, GateResult
 from archlint.importers.selection.environments import is_place, production_of
 from archlint.manifest.text.reader import read
 from archlint.plugin import ERROR, INFO, Trait

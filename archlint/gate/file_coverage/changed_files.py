@@ -24,12 +24,7 @@ from archlint.gate.file_coverage.auxiliary_parts import inputs_of_named_sources,
 from archlint.gate.file_coverage.other_environments import OtherEnvironments
 from archlint.gate.file_coverage.partly_checked import partly_checked_files
 from archlint.gate.file_coverage.unread_files import changes_only_image_tags
-from archlint.gate.file_coverage.unused_files import (
-    MODULE_FILES,
-    VARIABLE_FILES,
-    UnusedFiles,
-    with_folders,
-)
+from archlint.gate.file_coverage.unused_files import MODULE_FILES, VARIABLE_FILES, UnusedFiles, with_folders
 from archlint.gate.result import EnvironmentResult
 from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.importers.selection.environments import production_of

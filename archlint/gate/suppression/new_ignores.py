@@ -18,11 +18,7 @@ from msgspec.structs import replace
 
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.findings.needed_ignores import (
-    PLACEHOLDER,
-    WITHOUT_HASH_COMMENTS,
-    NeededIgnore,
-)
+from archlint.engine.findings.needed_ignores import PLACEHOLDER, WITHOUT_HASH_COMMENTS, NeededIgnore
 from archlint.engine.findings.priority import loses_stored_data, store_of
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site

@@ -10,17 +10,7 @@ lazy from difflib import SequenceMatcher
 
 from archlint.importers.reading.files import ParsedFile
 from archlint.importers.reading.yaml_tree import read_yaml
-from archlint.production.parts import (
-    UNKNOWN,
-    UNKNOWN_TEXT,
-    Fields,
-    Items,
-    Origin,
-    Part,
-    SourceError,
-    SourceFile,
-    Span,
-)
+from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Fields, Items, Origin, Part, SourceError, SourceFile, Span
 
 Edit = tuple[int, int, str]
 """The start and the end of a piece of text, and what replaces it."""

@@ -13,15 +13,7 @@ from archlint.plugin import show
 from archlint.queries.obligations.criteria import caller_condition
 from archlint.queries.obligations.limits import PassCriteria, latency_text
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates
-from archlint.system.elements import (
-    NONE,
-    Call,
-    Client,
-    Component,
-    DependsOn,
-    System,
-    stated,
-)
+from archlint.system.elements import NONE, Call, Client, Component, DependsOn, System, stated
 
 USUAL_WINDOW = 30.0
 """Seconds in which a breaker without a `window` should open."""

@@ -18,17 +18,7 @@ from archlint.plugin import show
 from archlint.queries.obligations.criteria import user_condition
 from archlint.queries.obligations.methods import interrupt
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates
-from archlint.system.elements import (
-    NONE,
-    Cache,
-    Component,
-    Element,
-    External,
-    Service,
-    System,
-    Transaction,
-    stated,
-)
+from archlint.system.elements import NONE, Cache, Component, Element, External, Service, System, Transaction, stated
 from archlint.system.naming import name_targets
 
 

@@ -10,20 +10,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cycles import Cycle, further_cycles
 from archlint.checks.fixes.alternatives import listed_changes, quoted_on_each
 from archlint.fix import manual_step
-from archlint.plugin import (
-    ERROR,
-    INFO,
-    Call,
-    Evidence,
-    Finding,
-    Iterator,
-    Related,
-    Remedy,
-    System,
-    check,
-    either,
-    show,
-)
+from archlint.plugin import ERROR, INFO, Call, Evidence, Finding, Iterator, Related, Remedy, System, check, either, show
 from archlint.system.elements import Dependency
 from archlint.system.naming import name_element, name_targets
 lazy from archlint.checks.fixes.async_calls import answer_is_needed

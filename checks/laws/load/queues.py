@@ -32,11 +32,7 @@ from archlint.analysis.load.overload.mitigations import limit_in_flight, sheds_l
 from archlint.analysis.load.plausibility import Backlog, MoreConsumers, SharedService, believe
 from archlint.analysis.load.rate_limits import limiters
 from archlint.analysis.load.rates.offered_load import Load
-from archlint.analysis.load.topics.consumer_demand import (
-    peak_for_consumer,
-    rate_within_lag,
-    rate_within_length,
-)
+from archlint.analysis.load.topics.consumer_demand import peak_for_consumer, rate_within_lag, rate_within_length
 from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.operations.buffers import length_of
 from archlint.analysis.protections.ceilings import CONSUMERS_THROTTLED

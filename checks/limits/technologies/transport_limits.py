@@ -7,16 +7,7 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.technology import LIMIT_KEYS, may_have_limits
-from archlint.plugin import (
-    ERROR,
-    Cache,
-    Component,
-    Datastore,
-    Finding,
-    NotApplicable,
-    Unknown,
-    check,
-)
+from archlint.plugin import ERROR, Cache, Component, Datastore, Finding, NotApplicable, Unknown, check
 lazy from archlint.analysis.limits.comparison import Breach, Comparison
 lazy from archlint.checks.limits.technologies.transport_findings import finding_of
 

@@ -9,14 +9,7 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from archlint.analysis.formulas.scalability import (
-    MOST,
-    Usl,
-    fit,
-    greatest_speedup,
-    instances_for_speedup,
-    speedup,
-)
+from archlint.analysis.formulas.scalability import MOST, Usl, fit, greatest_speedup, instances_for_speedup, speedup
 
 SHARES = st.floats(0, 1)
 COUNTS = st.integers(1, 10**6)

@@ -5,23 +5,13 @@ from __future__ import annotations
 from typing import Any
 
 from archlint.analysis.load.connections.callers import calls_to
-from archlint.analysis.load.consumers import (
-    consumers,
-    is_read_in_sequence,
-    pace_of_key,
-)
+from archlint.analysis.load.consumers import consumers, is_read_in_sequence, pace_of_key
 from archlint.analysis.load.instances import replication_factor
 from archlint.analysis.load.key_names import may_be_same_key
 from archlint.analysis.load.partition_keys import OWN_KEY, HotKey, Key, key_of, keys_of, splits_by_range
 from archlint.analysis.load.partitions.keyed_messages import share_from_topic, topics_with_key
 from archlint.analysis.load.partitions.rising_keys import place_with_most_writes, value_with_most_writes
-from archlint.analysis.load.plausibility import (
-    CacheInFront,
-    KeyOfMessages,
-    Split,
-    believe,
-    states_order,
-)
+from archlint.analysis.load.plausibility import CacheInFront, KeyOfMessages, Split, believe, states_order
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.protections.ceilings import OTHER_KEY, SPLIT_TOO_SMALL
 from archlint.analysis.protections.model import Shortfall

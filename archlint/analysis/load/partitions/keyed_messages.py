@@ -11,17 +11,7 @@ from archlint.analysis.load.rates.propagation import Terms, solve_sums
 from archlint.analysis.memo import first_system_of, once
 from archlint.analysis.requests.units import ANY_ORIGIN, Step, Unit, causes_of, starts_of, units_of
 from archlint.analysis.values import Known
-from archlint.system.elements import (
-    Cache,
-    Call,
-    Component,
-    Consume,
-    Datastore,
-    System,
-    Topic,
-    given,
-    stated,
-)
+from archlint.system.elements import Cache, Call, Component, Consume, Datastore, System, Topic, given, stated
 
 
 class _Work(NamedTuple):

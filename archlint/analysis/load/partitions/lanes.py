@@ -8,22 +8,12 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
-from archlint.analysis.load.consumers import (
-    active_consumers,
-    lacks_time_of_key,
-    pace_of,
-    pace_of_key,
-    rate_of_consumer,
-)
+from archlint.analysis.load.consumers import active_consumers, lacks_time_of_key, pace_of, pace_of_key, rate_of_consumer
 from archlint.analysis.load.instances import replication_factor
 from archlint.analysis.load.partition_keys import HotKey, splits_by_range
 from archlint.analysis.load.partitions.busiest_units import BusiestUnit, with_other_keys
 from archlint.analysis.load.partitions.hot_keys import assumed_shards, hot_key, partitions_of
-from archlint.analysis.load.plausibility import (
-    EffectiveValue,
-    Partitions,
-    believe,
-)
+from archlint.analysis.load.plausibility import EffectiveValue, Partitions, believe
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.topics.consumer_demand import peak_for_consumer
 from archlint.analysis.load.topics.inflow import TopicInflow

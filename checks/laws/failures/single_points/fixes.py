@@ -14,16 +14,9 @@ from archlint.analysis.protections.single_points import ALONE_IN_CELL, COMMON_CA
 from archlint.analysis.replication.awaited_copies import AwaitedCopies, arbiters_of, copies_that_writes_need
 from archlint.analysis.replication.counts import least_instances, possible_node_count, replication_of
 from archlint.analysis.replication.failover import provider_fails_over
-from archlint.analysis.replication.members import (
-    broker_keeps_one_replica,
-    replicas_vote,
-)
+from archlint.analysis.replication.members import broker_keeps_one_replica, replicas_vote
 from archlint.analysis.replication.redundancy import fewest_to_lose_one, redundancy, shortfall_of_nodes
-from archlint.analysis.replication.topology import (
-    Topology,
-    is_unverified,
-    topology_of,
-)
+from archlint.analysis.replication.topology import Topology, is_unverified, topology_of
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.settings.switches import disabled_failover
 from archlint.analysis.technology import behaves, mode_of
@@ -36,28 +29,14 @@ from archlint.checks.fixes.redundancy import (
     needs_failover,
     with_fields,
 )
-from archlint.checks.fixes.redundant_setups import (
-    AUTOMATIC_FAILOVER,
-    has_in_sync_minimum,
-)
+from archlint.checks.fixes.redundant_setups import AUTOMATIC_FAILOVER, has_in_sync_minimum
 from archlint.checks.fixes.replication import advise_synchronous_writes, wait_for_either_standby
 from archlint.checks.fixes.settings import set_settings
 from archlint.checks.fixes.shard_counts import possible_shard_count
 from archlint.checks.fixes.zone_lists import zones_to_state
 from archlint.checks.laws.failures.single_points.causes import Weakness, weakness_of
 from archlint.fix import implied_edit
-from archlint.plugin import (
-    NONE,
-    Component,
-    Known,
-    Network,
-    Remedy,
-    Topic,
-    edit,
-    need,
-    quoted_edit,
-    stated,
-)
+from archlint.plugin import NONE, Component, Known, Network, Remedy, Topic, edit, need, quoted_edit, stated
 lazy from archlint.checks.fixes.spare_replicas import copies_with_a_spare, edit_copies
 
 

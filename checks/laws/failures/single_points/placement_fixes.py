@@ -11,10 +11,7 @@ from archlint.analysis.machines import has_nodes
 from archlint.analysis.replication.counts import keeps_data, least_instances
 from archlint.analysis.replication.failover import coordinates, provider_fails_over
 from archlint.analysis.replication.redundancy import redundancy
-from archlint.analysis.replication.topology import (
-    Topology,
-    topology_of,
-)
+from archlint.analysis.replication.topology import Topology, topology_of
 from archlint.analysis.requests.standbys import failover_controllers
 from archlint.analysis.settings.switches import disabled_zone_redundancy
 from archlint.analysis.technology import behaves, states_technology
@@ -35,10 +32,7 @@ from archlint.checks.fixes.redundancy import (
     least_count_field,
     needs_failover,
 )
-from archlint.checks.fixes.redundant_setups import (
-    AUTOMATIC_FAILOVER,
-    setup_of,
-)
+from archlint.checks.fixes.redundant_setups import AUTOMATIC_FAILOVER, setup_of
 from archlint.checks.fixes.zone_lists import names_in_brackets, zones_to_state
 from archlint.checks.laws.failures.single_points.causes import has_one_instance
 from archlint.checks.laws.failures.single_points.fixes import Advice, remedy_for_instance

@@ -28,11 +28,7 @@ from archlint.importers.sources.applications.retries.parsed_code import (
     origin_of_line,
     parsed_code,
 )
-from archlint.importers.sources.applications.targets import (
-    ANY_JOB_STORE,
-    Targets,
-    external_name,
-)
+from archlint.importers.sources.applications.targets import ANY_JOB_STORE, Targets, external_name
 from archlint.knowledge.words import word_list
 from archlint.production.parts import Origin
 from archlint.source_code.retries.signs import may_write
