@@ -29,7 +29,7 @@ pytestmark = [
 ]
 
 HOOK_FOR_A_README = next(run for run in RUNS if run.name == "hook-readme")
-ANCHOR = "    request = complete(request, source, further, objective)\n"
+ANCHOR = "    if show_accepted:\n        return _show_accepted(request, settings, color)\n"
 LOOP = """
 def count_again():
     for _ in range(5000):
