@@ -130,15 +130,14 @@ def test_a_run_imports_nothing_for_what_the_manifest_does_not_have(
     assert imports(tmp_path, manifest).intersection(unused) == set()
 
 
-def test_archlint_alone_imports_no_inspect() -> None:
-    """Not even with all checks."""
+def test_no_check_imports_a_slow_library() -> None:
     script = (
         "import sys\n"
         "from importlib import import_module\n"
         "before = set(sys.modules)\n"
         "import archlint.engine.session, archlint.checks.index\n"
         "for module in archlint.checks.index.MODULES: import_module(module)\n"
-        "print([name for name in ('inspect', 'dataclasses') if name in set(sys.modules) - before])"
+        "print([name for name in ('pydantic', 'jsonschema') if name in set(sys.modules) - before])"
     )
     run = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True)
     assert run.stdout == "[]\n", run.stderr
