@@ -41,7 +41,7 @@ class CachedSnapshots:
         if self._report_for_both is not None:
             return RevisionSnapshot(self._report_for_both, sources, {}, request)
         is_head = sources is self._context.sources and request.tree is self._context.request.tree
-        if is_head and self._cache.is_open:
+        if is_head:
             run = self._reuse_base(request) or self._run_checks(sources, request, admits)
             self._cache.keep(run)
         elif cached := self._cached_base(sources, request, admits):

@@ -18,7 +18,7 @@ from archlint.engine.teams.reading import read_with_others
 from archlint.files.discovery import Source, is_manifest, shown_path
 from archlint.gate.comparison import compare_revisions
 from archlint.gate.context import GateContext
-from archlint.gate.request import GateOptions, GateRequest
+from archlint.gate.request import GateRequest
 from archlint.gate.result import GateResult, build_report
 from archlint.gate.snapshot_inputs import request_for_head
 from archlint.plugin import WARNING
@@ -63,11 +63,11 @@ def _compare(gate: GateRequest, registry: Registry | None) -> GateResult:
     settings_of = settings_finder(request, registry)  # a wrong selector is named before any manifest is looked for
 
     notes: list[str] = []
-    if without_others := _compare_without_others(request, gate.options, settings_of, registry):
+    if without_others := _compare_without_others(gate, request, settings_of, registry):
         sources, result = without_others
     else:
         request, sources = read_with_others(request, notes.append, registry=registry)
-        result = compare_revisions(_context(request, gate.options, sources, settings_of, registry))
+        result = compare_revisions(_context(gate, request, sources, settings_of, registry))
     report = result.report
     if request.block:
         report = report.with_first_notes(notes_on_block(request, sources, settings_of, registry))
@@ -76,25 +76,23 @@ def _compare(gate: GateRequest, registry: Registry | None) -> GateResult:
 
 
 def _context(
-    request: Request, options: GateOptions, sources: Sequence[Source], settings_of: SettingsOf, registry: Registry
+    gate: GateRequest, request: Request, sources: Sequence[Source], settings_of: SettingsOf, registry: Registry
 ) -> GateContext[Revision]:
-    revision = request.revision
-    assert revision is not None
     if request.others.settings_from:
         settings_of = settings_finder(request, registry)
     baselines = read_baselines(sources, request, registry)
-    return GateContext(revision, request, sources, settings_of, registry, options, baselines)
+    return GateContext(gate.revision, request, sources, settings_of, registry, gate.options, baselines)
 
 
 def _compare_without_others(
-    request: Request, options: GateOptions, settings_of: SettingsOf, registry: Registry
+    gate: GateRequest, request: Request, settings_of: SettingsOf, registry: Registry
 ) -> tuple[list[Source], GateResult] | None:
     """Return the manifests and the result if the change edits no system, as with a README edit. Otherwise None.
 
     Such a change cannot harm another team, so the paths of `others` are not read.
     """
-    revision = request.revision
-    if revision is None or not revision.commit or not revision.changed:
+    revision = gate.revision
+    if not revision.commit or not revision.changed:
         return None
     if request.is_what_if or request.stdin is not None or not names_others(request, ()):
         return None
@@ -103,7 +101,7 @@ def _compare_without_others(
     notes: list[str] = []
     request, sources = read_with_others(request, notes.append, with_copies=False)
     request = replace(request, others=replace(request.others, unread=()))
-    result = compare_revisions(_context(request, options, sources, settings_of, registry))
+    result = compare_revisions(_context(gate, request, sources, settings_of, registry))
     if not result.summary.has_same_systems:
         return None
     # An existing manifest error fails a system that is checked alone, but is only a note among linked systems.

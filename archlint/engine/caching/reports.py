@@ -119,7 +119,6 @@ class ReportCache:
         memory = memory_for(request) if is_cacheable and (request.revision is None or request.revision.commit) else None
         self._cache = memory if memory is not None and memory.store is not None else None
         self._has_reused_report = False
-        self.is_open = self._cache is not None
         self.key = self.key_of(sources, request)
 
     def audit(self) -> Report:
