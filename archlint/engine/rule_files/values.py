@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+import dataclasses
 import datetime
 from collections.abc import Callable, Iterable
-from dataclasses import asdict
 from typing import Any
 
 from archlint.analysis.load.instances import fewest, greatest, zones
@@ -114,7 +114,7 @@ class Environment:
 
 def _option_values(options: Options) -> Values:
     """Return the options of a rule as a dict of plain values."""
-    return {name: to_plain_value(value) for name, value in asdict(options).items()}
+    return {option.name: to_plain_value(getattr(options, option.name)) for option in dataclasses.fields(options)}
 
 
 def _related_element(name: str, element: Element) -> Element | tuple[Component, ...] | None:
