@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import ClassVar
+
 from msgspec import Struct
 
 from archlint.queries.recovery.step import RecoveryStep
@@ -62,6 +64,8 @@ class RunbookPage(Struct, frozen=True):
     `seen` is what users see when it fails, `symptoms` what logs say. `rank` orders the pages: 0 is the one
     whose loss `impact` ranks first.
     """
+
+    JSON_KEYS: ClassVar[dict[str, str]] = {"diagnostics": "looks"}
 
     name: str
     system: str

@@ -25,7 +25,7 @@ MAX_JOINED_LENGTH = 2_000
 def as_json(kind: str, answer: object) -> str:
     """Return an answer as a JSON document. `kind` names the command."""
     head = {"version": 1, "kind": kind, "tool": {"name": "archlint", "version": VERSION}}
-    return "".join((*_JsonWriter("\n").pieces(head | _values_by_key(answer)), "\n"))
+    return "".join((*_JsonWriter("\n").pieces(head | values_by_key(answer)), "\n"))
 
 
 class _JsonWriter:
@@ -51,7 +51,7 @@ class _JsonWriter:
             item_prefix = (f",{self._inner._indent}",)
             pieces = self._container_pieces("[", repeat(item_prefix), value, "]")
         else:
-            members = value if isinstance(value, dict) else _values_by_key(value)
+            members = value if isinstance(value, dict) else values_by_key(value)
             pieces = self._container_pieces("{", _key_prefixes(self._inner._indent, *members), members.values(), "}")
         self._pieces_by_id[id(value)] = pieces
         return pieces
@@ -88,7 +88,8 @@ def _encode_scalar(value: str | float | None) -> str:
     return encode_basestring(value) if isinstance(value, str) else json.dumps(value)
 
 
-def _values_by_key(record: Any) -> dict[str, Any]:
+def values_by_key(record: Any) -> dict[str, Any]:
+    """Return the public fields of a record by their JSON keys."""
     kind: type = type(record)
     return {key: getattr(record, name) for key, name in _field_names(kind).items()}
 

@@ -10,10 +10,6 @@ import datetime
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Any
-
-from msgspec import Struct
-from msgspec.structs import asdict
 
 from archlint.common.phrases import listed
 from archlint.queries.monitoring.rules import RuleGroup
@@ -34,6 +30,7 @@ from archlint.report.pages.runbook_page import (
     warnings_of,
 )
 from archlint.version import VERSION
+lazy from archlint.report.analysis.encoding import values_by_key
 
 INDEX = "README.md"
 ALERTS = "alerts.yaml"
@@ -181,23 +178,13 @@ def _pages_by_symptom(symptoms: Mapping[RunbookPage, Sequence[str]]) -> dict[str
 
 def _as_data(page: RunbookPage) -> dict[str, object]:
     """Return a page as JSON data, without the display titles of its diagnostic queries (under the key `looks`)."""
-    data: dict[str, Any] = _public_fields(page)
-    for diagnostic in data["looks"]:
+    diagnostics = list(map(values_by_key, page.diagnostics))
+    for diagnostic in diagnostics:
         del diagnostic["title"]
-    return data
-
-
-def _public_fields(value: Any) -> Any:
-    """Return the value with each record as its public fields by JSON key. The key of `diagnostics` is `looks`."""
-    if isinstance(value, tuple | list):
-        return [_public_fields(item) for item in value]
-    if not isinstance(value, Struct):
-        return value
-    public = {name: item for name, item in asdict(value).items() if not name.startswith("_")}
-    return {"looks" if name == "diagnostics" else name: _public_fields(item) for name, item in public.items()}
+    return values_by_key(page) | {"looks": diagnostics}
 
 
 def as_json(pages: Sequence[RunbookPage], today: datetime.date) -> str:
     tool = {"name": "archlint", "version": VERSION}
     document = {"version": 1, "tool": tool, "today": today.isoformat(), "pages": [_as_data(page) for page in pages]}
-    return json.dumps(document, indent=1, ensure_ascii=False) + "\n"
+    return json.dumps(document, indent=1, ensure_ascii=False, default=values_by_key) + "\n"
