@@ -10,7 +10,7 @@ from archlint.importers.reading.expanded import AppliedObjects, ExpandedFile
 from archlint.importers.reading.packing import entries_in
 from archlint.importers.selection.environments import cluster_in, is_place, kind_of, words_of
 from archlint.production.charts import RenderedChart
-from archlint.production.model import Production, deployers_of
+from archlint.production.model import Production, deployers_of, hooks_of
 from archlint.production.objects import Target
 from archlint.production.parts import Fields, Items, Part, SourceFile
 
@@ -108,6 +108,7 @@ def spell_without_name(
 def _parts_of(files: Iterable[SourceFile], production: Production) -> Iterator[Part]:
     yield from (document for file in files for document in file.documents)
     yield from (twin.part for twin in production.twins)
+    yield from (hook.part for hook in hooks_of(production))
     yield from (inputs.values for inputs in production.inputs)
     yield from production.unrendered
 

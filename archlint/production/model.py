@@ -106,6 +106,7 @@ class Production(Struct):
     _workloads: dict[Address, Workload] | None = None
     _tracers: dict[Address, Callable[[], Provenance]] = field(default_factory=dict)
     _mesh_rules: list[Object] = field(default_factory=list)
+    _hooks: list[Object] = field(default_factory=list)
     _data_directories: list[DataDirectory] = field(default_factory=list)
     _assumed_names: set[str] = field(default_factory=set)
     with_scheduler_code: set[str] = field(default_factory=set)
@@ -135,6 +136,7 @@ class Production(Struct):
         self.variables += other.variables
         self._assumed_names |= other._assumed_names
         self._mesh_rules += other._mesh_rules
+        self._hooks += other._hooks
         self._deployers += other._deployers
         self._dropped_paths |= other._dropped_paths
 
@@ -231,6 +233,11 @@ def data_directories_of(production: Production) -> list[DataDirectory]:
 def mesh_rules_of(production: Production) -> list[Object]:
     """Return the Istio objects, which their importer adds. They are not among `objects`, nor in the plugin API."""
     return production._mesh_rules
+
+
+def hooks_of(production: Production) -> list[Object]:
+    """Return the temporary hooks of charts, except tests. They are not among `objects`, nor in the plugin API."""
+    return production._hooks
 
 
 def deployers_of(production: Production) -> list[Object]:

@@ -23,6 +23,7 @@ from archlint.importers.selection.environments import read_path
 from archlint.importers.selection.rules import UNNAMED
 from archlint.importers.survey import Survey, Surveyed, reads_charts_as_releases
 from archlint.knowledge.words import word_list
+from archlint.production.model import hooks_of
 
 _FILES_OF_CHART = ("Chart.yaml", "values", f"templates{os.sep}")
 """How the paths in a chart begin that only releases read."""
@@ -128,9 +129,9 @@ class UnaffectedEnvironments:
 
 
 def _deployed_by(snapshot: RevisionSnapshot) -> list[object]:
-    """Return the objects of a snapshot, and the values of its releases."""
+    """Return the objects and hooks of a snapshot, and the values of its releases."""
     productions = [draft.production for draft in snapshot.drafts.values()]
-    objects = (item.part.value for production in productions for item in production.objects)
+    objects = (item.part.value for production in productions for item in (*production.objects, *hooks_of(production)))
     return [*objects, *(inputs.values.value for production in productions for inputs in production.inputs)]
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from archlint.importers.expanders.helm.hooks import is_temporary_hook
 from archlint.importers.expanders.helm.releases import Charts
 from archlint.importers.selection.files import Files
 from archlint.importers.selection.record import Choice, Inventory
@@ -36,7 +37,8 @@ class Rendered:
         self.repository = Repository(str(folder), Files(), Inventory(Choice(**choice)))
         self.charts = Charts(self.repository)
         objects = [part for release in self.charts.standalone() for part in self.charts.render(release, [])]
-        self.objects = {(part["kind"].text(), part["metadata"]["name"].text()): part for part in objects}
+        lasting = [part for part in objects if not is_temporary_hook(part)]
+        self.objects = {(part["kind"].text(), part["metadata"]["name"].text()): part for part in lasting}
 
     def __getitem__(self, key):
         return self.objects[key]

@@ -20,7 +20,7 @@ from archlint.importers.reading.extents import extent_of_files
 from archlint.importers.selection.environments import cluster_in, read_path
 from archlint.importers.selection.evidence import AppliedRoot, BuiltRoot, Workload
 from archlint.knowledge.words import word_set
-from archlint.production.model import deployers_of
+from archlint.production.model import deployers_of, hooks_of
 from archlint.production.objects import Object, Target, objects_in
 from archlint.production.parts import Part, SourceFile
 from archlint.production.workloads import SERVING, WORKING
@@ -120,7 +120,7 @@ def _record_chart_inputs(workspace: Workspace, clusters: Iterable[Cluster], kept
 def _applied_files(cluster: Cluster, seen: Container[Identity]) -> Iterator[AppliedObjects]:
     """Yield a cluster's objects for the importers, in consecutive groups with the same destination and deployer.
 
-    Objects in `seen` are only recorded as duplicates.
+    Objects in `seen` are only recorded as duplicates, and temporary hooks only as hooks.
     """
     repository = cluster.workspace.repository
     fallback_name = _name_from_path(cluster.root) or posixpath.basename(repository.root)
@@ -145,6 +145,9 @@ def _applied_files(cluster: Cluster, seen: Container[Identity]) -> Iterator[Appl
     for duplicate, destination, owner in (*repeated, *cluster.twins):
         for part in parts_of([duplicate]):
             production.twins += objects_in(part, target_for(destination, owner))
+    for hook, destination, owner in cluster.hooks:
+        for part in parts_of([hook]):
+            hooks_of(production).extend(objects_in(part, target_for(destination, owner)))
     deployers_of_other_environments = cluster.passed_over
     for deployer in deployers_of_other_environments:
         production.other_clusters.add(target_for(cluster.destination_of(deployer)).cluster)

@@ -39,6 +39,8 @@ class Cluster:
         """For each object, the Flux or Argo CD object that applies it."""
         self.twins: list[tuple[Resource, str, Resource | None]] = []
         """Objects with the name of an earlier one, each with its other destination and its deployer."""
+        self.hooks: list[tuple[Resource, str, Resource | None]] = []
+        """The temporary hooks of its charts, each with its destination and its deployer."""
         self.values: list[str] = []
         """For a chart that nothing here deploys: the names of the values files of this release."""
         self.paths: dict[str, None] = {root: None}
@@ -68,6 +70,9 @@ class Cluster:
         self.gaps |= build.gaps
         self.inputs += (inputs for inputs in build.inputs if self._allows_file_of(inputs.values))
         for resource in filter(self._is_read, build.resources):
+            if resource.is_hook:
+                self.hooks.append((resource, destination, deployer))
+                continue
             key = identity(resource)
             if deployer:
                 self.owners.setdefault(key, deployer)
@@ -122,7 +127,7 @@ class Cluster:
         charts = self.workspace.charts
         can_skip_rendering = charts.survey(release, build.inputs)
         if not can_skip_rendering:
-            build.resources += map(Resource, charts.render(release, build.inputs))
+            build.add_release(charts.render(release, build.inputs))
         self.values_files.update(self.path_of(values) for values in release.values if values.file.path)
         if release.chart is not None:
             build.paths[release.chart] = None

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from archlint.files.activity import Activity
 from archlint.importers.expanders.helm.chart import CHART, RENDER_ADVICE, VALUES, VALUES_ADVICE, Chart, ChartLoader
 from archlint.importers.expanders.helm.elsewhere import objects_from, workload_sections
+from archlint.importers.expanders.helm.hooks import LONG_RUNNING_KINDS, is_test_hook
 from archlint.importers.expanders.helm.known_charts import objects_of_known, objects_of_subcharts, with_withdrawn_image
 from archlint.importers.expanders.helm.pulled import PULL_ADVICE
 from archlint.importers.expanders.helm.read_values import paths_passed_on, paths_read
@@ -39,8 +40,6 @@ lazy from archlint.importers.selection.set_options import SetOption
 
 __all__ = ["Charts", "Release"]
 
-_LONG_RUNNING_KINDS = ("Deployment", "StatefulSet", "DaemonSet", "Rollout")
-_RUN_ONCE = ("Job", "Pod")
 _GUARDS_WORKLOAD = re.compile(r"(?i)pdb|disruption|hpa|autoscal|scaled-?object|\A.*\n\Z")
 """Matches the name and text of a template that may hold a budget or an autoscaler, or a name without any text."""
 _SCALES = re.compile(r"HorizontalPodAutoscaler|ScaledObject")
@@ -93,7 +92,7 @@ class Charts:
         return chart.path if chart else None
 
     def render(self, release: Release, inputs: list[Inputs]) -> list[Part]:
-        """Return the Kubernetes objects of a release, with their namespaces and without hooks.
+        """Return the Kubernetes objects of a release, with their namespaces and without tests.
 
         For a chart that is elsewhere, they are guessed from its values. The evaluated values are added to `inputs`.
         """
@@ -118,7 +117,7 @@ class Charts:
             document["metadata"]["namespace"].text() for document in objects if document["kind"].text() == "Ingress"
         }
         namespace = release.namespace or (namespaces.pop() if len(namespaces) == 1 else None)
-        return [self._named(document, release, namespace) for document in objects if not _is_temporary_hook(document)]
+        return [self._named(document, release, namespace) for document in objects if not is_test_hook(document)]
 
     def _named(self, document: Part, release: Release, namespace: str | None) -> Part:
         """Return the object with its name and namespace filled in, and record the name if it is assumed."""
@@ -358,7 +357,7 @@ class Charts:
             chart.values, tuple(layers), values, read_by_templates, read_by_dependencies, subchart_keys, is_off
         )
         for document in objects:
-            if document["kind"].text() in (*_LONG_RUNNING_KINDS, "CronJob"):
+            if document["kind"].text() in (*LONG_RUNNING_KINDS, "CronJob"):
                 document.value.put(RELEASE, placed(release_id, document.origin))
 
     def _objects_of_missing_dependencies(
@@ -456,16 +455,16 @@ def _names_secret(part: Part) -> bool:
 
 def _has_serving_workload(objects: Iterable[Part]) -> bool:
     """Return whether one of the objects is a Deployment, StatefulSet, DaemonSet or Rollout."""
-    return any(document["kind"].text() in _LONG_RUNNING_KINDS for document in objects)
+    return any(document["kind"].text() in LONG_RUNNING_KINDS for document in objects)
 
 
 def _add_former_names(objects: list[Part], name: str, values: Part, release: Release) -> None:
     """Mark each workload with the names that it would get if its chart's archive weren't recognised."""
     for workload in objects:
-        if workload["kind"].text() in _LONG_RUNNING_KINDS:
+        if workload["kind"].text() in LONG_RUNNING_KINDS:
             guessed = objects_from(name, values, release.origin)
             names = [
-                document["metadata"]["name"] for document in guessed if document["kind"].text() in _LONG_RUNNING_KINDS
+                document["metadata"]["name"] for document in guessed if document["kind"].text() in LONG_RUNNING_KINDS
             ]
             workload.value.put(FORMER_NAMES, placed(names, release.origin))
 
@@ -490,7 +489,7 @@ def _mark_uncertain_scaling(
 def _has_workload_template(chart: Chart) -> bool:
     """Return whether a template of the chart has a Deployment, StatefulSet, DaemonSet or Rollout."""
     files = filter(None, map(chart.file, chart.templates))
-    return any(f"\nkind: {kind}" in file.text for file in files for kind in _LONG_RUNNING_KINDS)
+    return any(f"\nkind: {kind}" in file.text for file in files for kind in LONG_RUNNING_KINDS)
 
 
 def _release_without_chart(files: list[ValuesFile]) -> Release:
@@ -507,17 +506,6 @@ def _release_name(layers: Iterable[Part], subject: tuple[str, ...]) -> str:
     images = (stated(stated(section, "image"), "repository").text() for section in (values, *values.values()))
     name = stated(values, "fullnameOverride", "nameOverride").text() or "-".join(subject)
     return name or next((image.rpartition("/")[2] for image in images if image), "app")
-
-
-def _is_temporary_hook(document: Part) -> bool:
-    """Return whether an object is a hook that runs once or is a test. Other hooks, such as a ConfigMap, stay."""
-    annotations = document["metadata"]["annotations"]
-    kind = document["kind"].text()
-    hook = annotations.first("helm.sh/hook", "argocd.argoproj.io/hook").text()
-    is_removed = kind in _LONG_RUNNING_KINDS and "hook-succeeded" in (
-        annotations["helm.sh/hook-delete-policy"].text() or ""
-    )
-    return hook is not None and ("test" in hook or kind in _RUN_ONCE or is_removed)
 
 
 def _fill_name_and_namespace(document: Part, release: Release, namespace: str | None) -> Part:

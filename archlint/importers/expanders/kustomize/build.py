@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from msgspec import Struct, field
 from msgspec.structs import replace
 
+from archlint.importers.expanders.helm.hooks import is_temporary_hook
 from archlint.importers.expanders.kustomize.editing import put, with_entry, with_items
 from archlint.importers.expanders.kustomize.merging import json_patch, misses_path, strategic_merge
 from archlint.importers.expanders.kustomize.resources import Resource, is_plain, named_like
@@ -35,7 +36,7 @@ class Build(Struct):
     is_partial: bool = False
     """Whether some objects could not be read. A patch may be meant for one of those."""
     is_exact: bool = True
-    """False if Kustomize itself would have other objects than these, such as a chart's with its hooks."""
+    """False if Kustomize itself would have other objects than these, such as a chart's with its tests."""
     configurations: list[Part] = field(default_factory=list)
     """The `configurations` files, which name further fields for the transformers."""
     lacks_configuration: bool = False
@@ -56,6 +57,13 @@ class Build(Struct):
         self.configurations += (part for part in other.configurations if part not in self.configurations)
         self.schemas += (text for text in other.schemas if text not in self.schemas)
         self.variables += (entry for entry in other.variables if entry not in self.variables)
+
+    def add_release(self, documents: Iterable[Part]) -> None:
+        """Add the objects of a Helm release, with its temporary hooks marked."""
+        for document in documents:
+            resource = Resource(document)
+            resource.is_hook = is_temporary_hook(document)
+            self.resources.append(resource)
 
     def set_aside(self) -> Build:
         """Return this build as a part of another environment: only its objects, and those are marked as aside."""

@@ -416,7 +416,7 @@ class KustomizationLayer:
             source=entry["repo"].text() or "",
             version=entry["version"].text() or "",
         )
-        self._build.resources += map(Resource, charts.render(release, self._build.inputs))
+        self._build.add_release(charts.render(release, self._build.inputs))
         self._build.is_exact = False
 
 

@@ -31,9 +31,10 @@ class Resource:
 
     `names` are its namespace and name, and all that it had before: patches may use any of them. `first` is the object
     as its file has it. With `is_aside` it belongs to another environment: patches still find it, but it isn't read.
+    With `is_hook` it is a chart's temporary hook, which a deploy applies but which is no part of the running system.
     """
 
-    __slots__ = ("first", "group", "is_aside", "kind", "name", "names", "namespace", "part", "version")
+    __slots__ = ("first", "group", "is_aside", "is_hook", "kind", "name", "names", "namespace", "part", "version")
 
     def __init__(self, part: Part, before: Resource | None = None) -> None:
         """Wrap an object. `before` is its previous version, whose history of (namespace, name) pairs it extends."""
@@ -41,6 +42,7 @@ class Resource:
         self.part = part
         self.first: Resource = before.first if before else self
         self.is_aside: bool = before is not None and before.is_aside
+        self.is_hook: bool = before is not None and before.is_hook
         self.kind = part["kind"].text() or ""
         self.group, _, self.version = (part["apiVersion"].text() or "").rpartition("/")
         self.name = part["metadata"]["name"].text() or ""
