@@ -34,6 +34,12 @@ def resolve(text: str) -> Scalar:
     return _parse_number(text)
 
 
+def parse_scalar(text: str) -> Scalar:
+    """Return the number or boolean that YAML reads from the text without quotes, or else the text. `00` stays text."""
+    value = resolve(text)
+    return value if isinstance(value, bool) or (value is not None and str(value) == text) else text
+
+
 def _parse_number(text: str) -> Scalar:
     """Return the integer or float that the text means, or the text itself if it is not a number."""
     if _INTEGER.fullmatch(text):

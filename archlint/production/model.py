@@ -17,6 +17,7 @@ from archlint.production.resources import Resource
 from archlint.production.values import Value
 lazy from archlint.production.charts import RenderedChart
 lazy from archlint.production.data_directories import DataDirectory
+lazy from archlint.production.documents import Document
 lazy from archlint.production.monitoring import Monitoring
 lazy from archlint.production.programs import Program
 lazy from archlint.production.provenance import Provenance
@@ -114,6 +115,7 @@ class Production(Struct):
     state_stores: set[tuple[str, str]] = field(default_factory=set)
     """The type and cloud name of each resource in which a Terraform backend keeps its state or locks."""
     _deployers: list[Object] = field(default_factory=list)
+    _documents: list[Document] = field(default_factory=list)
     _dropped_paths: set[str] = field(default_factory=set)
 
     def add(self, other: Production) -> None:
@@ -138,6 +140,7 @@ class Production(Struct):
         self._mesh_rules += other._mesh_rules
         self._hooks += other._hooks
         self._deployers += other._deployers
+        self._documents += other._documents
         self._dropped_paths |= other._dropped_paths
 
     def in_all_clusters(self) -> list[Object]:
@@ -243,6 +246,11 @@ def hooks_of(production: Production) -> list[Object]:
 def deployers_of(production: Production) -> list[Object]:
     """Return the Flux and Argo CD objects that apply others. They are not among `objects`, nor in the plugin API."""
     return production._deployers
+
+
+def documents_of(production: Production) -> list[Document]:
+    """Return the Compose files and kustomizations, which importers add. They are not in the plugin API."""
+    return production._documents
 
 
 def dropped_paths_of(production: Production) -> set[str]:

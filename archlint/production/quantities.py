@@ -9,6 +9,7 @@ from functools import lru_cache
 from archlint.production.parts import Part
 
 _QUANTITY = re.compile(r"([+-]?(?:\d{1,24}(?:\.\d{0,12})?|\.\d{1,12}))(?:([numkMGTPE]|[KMGTPE]i)|[eE]([+-]?\d{1,2}))?")
+NUMBER_WITH_UNIT = re.compile(r"(\d[\d.,]{0,20}) ?([A-Za-z]{0,12})")
 _POWERS = {"n": -9, "u": -6, "m": -3, "k": 3, "M": 6, "G": 9, "T": 12, "P": 15, "E": 18}
 _FACTORS = {suffix: Decimal(10) ** power for suffix, power in _POWERS.items()}
 _FACTORS |= {f"{prefix}i": Decimal(1024) ** power for power, prefix in enumerate("KMGTPE", start=1)}
@@ -31,3 +32,8 @@ def is_no_quantity(part: Part) -> bool:
     """Return whether a value is set but isn't a valid quantity."""
     text = part.text()
     return text is not None and quantity(text) is None
+
+
+def has_invalid_unit(part: Part) -> bool:
+    """Return whether a value is a number that Kubernetes rejects, such as `1GB`. A word may be a placeholder."""
+    return is_no_quantity(part) and NUMBER_WITH_UNIT.fullmatch(part.text() or "") is not None

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from archlint.plugin import ERROR, Unknown, check
@@ -12,12 +11,10 @@ from archlint.production.model import Production
 from archlint.production.naming import name_object
 from archlint.production.objects import Object
 from archlint.production.parts import Part
-from archlint.production.quantities import is_no_quantity, quantity
-
-_NUMBER_WITH_UNIT = re.compile(r"(\d[\d.,]{0,20}) ?([A-Za-z]{0,12})")
+from archlint.production.quantities import NUMBER_WITH_UNIT, has_invalid_unit, quantity
 
 
-@check("KUB005", "invalid-quantity", severity=ERROR, harm=3, when=3)
+@check("KUB005", "invalid-quantity", severity=ERROR, core=True, harm=3, when=3)
 def invalid_quantity(item: Object, production: Production) -> Iterator[FileFinding]:
     """A resource request, limit or volume size uses a unit that Kubernetes doesn't accept.
 
@@ -57,8 +54,7 @@ def invalid_quantity(item: Object, production: Production) -> Iterator[FileFindi
     quantities = list(_quantities(item, production))
     invalid: dict[tuple[str, str], list[Part]] = {}
     for amount in quantities:
-        # A word without a number is a placeholder that a script fills in.
-        if is_no_quantity(amount) and _NUMBER_WITH_UNIT.fullmatch(amount.text() or ""):
+        if has_invalid_unit(amount):
             invalid.setdefault((str(amount.name), amount.text() or ""), []).append(amount)
     for (key, text), (first, *others) in invalid.items():
         yield FileFinding(
@@ -67,7 +63,7 @@ def invalid_quantity(item: Object, production: Production) -> Iterator[FileFindi
             summary=f"invalid quantity `{key}: {text}`",
             message=f"Kubernetes rejects {name_object(item)} because `{key}: {text}` isn't a valid quantity",
             quoted=(key, text),
-            remedy=f"Use {_valid_form(key, text)}.",
+            remedy=f"Use {valid_form(key, text)}.",
             related=tuple((other.origin, "the same value") for other in others),
         )
     if not all(map(is_certain, quantities)):
@@ -86,9 +82,9 @@ def _quantities(item: Object, production: Production) -> Iterator[Part]:
         yield from holder["resources"]["limits"].values()
 
 
-def _valid_form(key: str, text: str) -> str:
+def valid_form(key: str, text: str) -> str:
     """Return how to write the quantity: `1Gi` for `1GB`, or an example if its unit gives no hint."""
-    match = _NUMBER_WITH_UNIT.fullmatch(text)
+    match = NUMBER_WITH_UNIT.fullmatch(text)
     assert match is not None
     if key == "cpu":
         return "a number of cores, such as `2` or `500m`"

@@ -21,7 +21,7 @@ _FIXES = {
 _MAX_WEIGHT = 100
 
 
-@check("KUB006", "invalid-placement-rule", severity=ERROR, harm=3, when=3)
+@check("KUB006", "invalid-placement-rule", severity=ERROR, core=True, harm=3, when=3)
 def invalid_placement_rule(workload: Workload, production: Production) -> Iterator[FileFinding]:
     """A pod affinity or spread constraint lacks a field that Kubernetes requires, such as `topologyKey`.
 

@@ -13,7 +13,7 @@ from archlint.production.naming import name_object
 from archlint.production.workloads import GRACE, Workload
 
 
-@check("KUB003", "sleep-longer-than-grace-period", severity=ERROR, harm=3, when=3, subsumes=("OPS096",))
+@check("KUB003", "sleep-longer-than-grace-period", severity=ERROR, core=True, harm=3, when=3, subsumes=("OPS096",))
 def sleep_longer_than_grace_period(workload: Workload, production: Production) -> Iterator[FileFinding]:
     """A lifecycle hook's `sleep` action is longer than the termination grace period.
 

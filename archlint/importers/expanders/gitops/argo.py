@@ -6,9 +6,9 @@ import posixpath
 import re
 from collections.abc import Iterator
 
+from archlint.common.yaml_scalars import parse_scalar
 from archlint.importers.expanders.gitops.cluster import Cluster
 from archlint.importers.expanders.gitops.flux import OTHER_REPOSITORY_ADVICE
-from archlint.importers.expanders.gitops.substitution import parse_scalar
 from archlint.importers.expanders.gitops.values import assignments, inline_documents
 from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.helm.chart import CHART

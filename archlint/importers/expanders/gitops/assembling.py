@@ -20,7 +20,7 @@ from archlint.importers.reading.extents import extent_of_files
 from archlint.importers.selection.environments import cluster_in, read_path
 from archlint.importers.selection.evidence import AppliedRoot, BuiltRoot, Workload
 from archlint.knowledge.words import word_set
-from archlint.production.model import deployers_of, hooks_of
+from archlint.production.model import deployers_of, documents_of, hooks_of
 from archlint.production.objects import Object, Target, objects_in
 from archlint.production.parts import Part, SourceFile
 from archlint.production.workloads import SERVING, WORKING
@@ -57,6 +57,7 @@ def assemble(
     for summary in kept:
         cluster = cluster_by_summary[summary]
         repository.production.inputs += cluster.inputs
+        documents_of(repository.production).extend(cluster.documents)
         template_gaps = filter(None, map(workspace.builder.manifests.template_gaps.get, cluster.paths))
         for gap in (*cluster.gaps, *template_gaps):
             repository.skip(gap)

@@ -12,6 +12,7 @@ from archlint.importers.reading.extents import extent_of_declaration, extent_of_
 from archlint.importers.selection.gaps import Gap
 from archlint.knowledge.words import word_list
 from archlint.production.certainty import is_certain
+from archlint.production.documents import Document
 from archlint.production.inputs import Inputs
 from archlint.production.parts import Part
 
@@ -49,6 +50,7 @@ class Cluster:
         self.gaps: dict[Gap, None] = {}
         self.generated_gaps: list[Gap] = []
         self.inputs: list[Inputs] = []
+        self.documents: list[Document] = []
         self.targets: dict[str, None] = {}
         """The folders that Flux or Argo CD apply."""
         self.passed_over: list[Resource] = []
@@ -69,6 +71,7 @@ class Cluster:
         self.paths |= build.paths
         self.gaps |= build.gaps
         self.inputs += (inputs for inputs in build.inputs if self._allows_file_of(inputs.values))
+        self.documents += (document for document in build.documents if self._allows_file_of(document.part))
         for resource in filter(self._is_read, build.resources):
             if resource.is_hook:
                 self.hooks.append((resource, destination, deployer))

@@ -6,8 +6,9 @@ import posixpath
 from collections.abc import Iterator
 from itertools import chain
 
+from archlint.common.yaml_scalars import parse_scalar
 from archlint.importers.expanders.gitops.cluster import Cluster
-from archlint.importers.expanders.gitops.substitution import parse_scalar, substitute_document, substitute_value
+from archlint.importers.expanders.gitops.substitution import substitute_document, substitute_value
 from archlint.importers.expanders.gitops.values import assignments, inline_values
 from archlint.importers.expanders.helm.releases import Release
 from archlint.importers.expanders.helm.values import first_document

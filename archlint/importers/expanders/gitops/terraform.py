@@ -8,10 +8,11 @@ from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace
 
+from archlint.common.yaml_scalars import parse_scalar
 from archlint.files.paths import with_slashes
 from archlint.importers.expanders.gitops.cluster import Cluster
 from archlint.importers.expanders.gitops.roots import TERRAFORM
-from archlint.importers.expanders.gitops.substitution import parse_scalar, with_name
+from archlint.importers.expanders.gitops.substitution import with_name
 from archlint.importers.expanders.gitops.values import assignments
 from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.hcl import MODULE_FILES

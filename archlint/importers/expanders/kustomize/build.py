@@ -15,6 +15,7 @@ from archlint.importers.expanders.kustomize.resources import Resource, is_plain,
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.extents import extent_of_values
 from archlint.importers.selection.gaps import Gap
+from archlint.production.documents import Document
 from archlint.production.inputs import Inputs
 from archlint.production.objects import DEFAULT
 from archlint.production.parts import UNKNOWN, Fields, Part
@@ -33,6 +34,8 @@ class Build(Struct):
     gaps: dict[Gap, None] = field(default_factory=dict)
     inputs: list[Inputs] = field(default_factory=list)
     """The inputs of the charts that the build installs."""
+    documents: list[Document] = field(default_factory=list)
+    """Its kustomizations, and what is in its files but can't be an object."""
     is_partial: bool = False
     """Whether some objects could not be read. A patch may be meant for one of those."""
     is_exact: bool = True
@@ -51,6 +54,7 @@ class Build(Struct):
         self.paths |= other.paths
         self.gaps |= other.gaps
         self.inputs += other.inputs
+        self.documents += other.documents
         self.is_partial |= other.is_partial
         self.is_exact &= other.is_exact
         self.lacks_configuration |= other.lacks_configuration

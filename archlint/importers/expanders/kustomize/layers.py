@@ -25,6 +25,7 @@ from archlint.importers.reading.rewritten import embedded
 from archlint.importers.selection.gaps import Gap, key_of_location
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.production.certainty import is_certain
+from archlint.production.documents import KUSTOMIZATION, Document
 from archlint.production.parts import UNKNOWN, Part, SourceError, SourceFile
 
 _USUAL_OBJECTS = 2_000
@@ -86,6 +87,7 @@ class KustomizationLayer:
         """Check the keys of a real kustomization file and apply it. Other tools' similar fields use `apply`."""
         unknown_keys: list[tuple[str, Part]] = []
         spec = with_canonical_keys(kustomization, unknown_keys)
+        self._build.documents.append(Document(KUSTOMIZATION, spec))
         for holder, part in unknown_keys:  # Kustomize accepts any key in a patch's `options`
             self._add_gap(
                 f"line {part.origin.place.line} has an unknown key{_name_suffix(part)}", is_rejected=holder != "options"

@@ -6,6 +6,7 @@ import posixpath
 import re
 from collections.abc import Iterator, Mapping
 
+from archlint.common.yaml_scalars import parse_scalar
 from archlint.importers.expanders.kustomize.editing import mapped
 from archlint.importers.reading.expanded import placed
 from archlint.importers.selection.environments import read_path, words_of
@@ -96,7 +97,12 @@ def _with_parameters(part: Part, values: Mapping[str, Part]) -> Part:
     if not isinstance(text, str) or "${" not in text:
         return part
     if (single := _PARAMETER.fullmatch(text)) and single["name"] in values:
-        return values[single["name"]]
+        value = values[single["name"]]
+        # `${{NAME}}` takes the type that its value has without quotes, and `${NAME}` is always text.
+        value_text = value.text()
+        if value_text is None:
+            return value
+        return value.with_value(parse_scalar(value_text) if text.startswith("${{") else value_text)
 
     def text_of(match: re.Match[str]) -> str:
         """Return the text of the matched parameter, or the unknown marker if it is unknown or too long."""

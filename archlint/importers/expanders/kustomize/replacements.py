@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from functools import partial
 
+from archlint.common.yaml_scalars import parse_scalar
 from archlint.importers.expanders.kustomize.build import Build
 from archlint.importers.expanders.kustomize.editing import changed, copy_unless_large, mapped, value_at_steps
 from archlint.importers.expanders.kustomize.resources import Resource
@@ -58,15 +59,20 @@ def declare(build: Build, variable: Part) -> None:
 def fill_in(build: Build) -> None:
     """Replace each declared `$(VAR)` by its value, in the fields in which Kustomize does that."""
     texts = {}
+    numbers = {}
     for variable, original in build.variables:
         matches = [resource for resource in build.resources if resource.first is original]
         value = _source_value(next(iter(matches), None), variable["objref"], variable["fieldref"]["fieldPath"])
         texts[variable["name"].text()] = (value.text() or UNKNOWN_TEXT)[:_MAX_TEXT_LENGTH]
+        if isinstance(value.value, int):
+            numbers[f"$({variable['name'].text()})"] = value.value
 
     def with_variables(_: str, part: Part) -> Part:
         """Return a text with its `$(VAR)` variables filled in, or any other part unchanged."""
         if not isinstance(part.value, str) or "$(" not in part.value or len(part.value) > _MAX_TEXT_LENGTH:
             return part
+        if part.value in numbers:  # a variable on its own keeps its type
+            return part.with_value(numbers[part.value])
         text = _VARIABLE.sub(lambda match: texts.get(match[1], match[0]), part.value, count=_MAX_VARIABLES)
         return part if text == part.value else part.with_value(text)
 
@@ -104,9 +110,17 @@ def _new_target_value(old: Part, value: Part, options: Part) -> Part:
     delimiter = options["delimiter"].text()
     index = options["index"].integer() or 0
     if delimiter is None or old.is_unknown:
-        return value
+        return _with_type_of(old, value)
     pieces = (old.text() or "").split(delimiter)
     # A negative index prepends the value, and one past the end appends it.
     pieces[max(index, 0) : max(index + 1, 0)] = [value.text() or UNKNOWN_TEXT]
     text = delimiter.join(pieces)
     return value.with_value(text if len(text) <= _MAX_TEXT_LENGTH else UNKNOWN)
+
+
+def _with_type_of(old: Part, value: Part) -> Part:
+    """Return a scalar as text if it replaces text, and otherwise with the type that it has without quotes."""
+    text = value.text()
+    if text is None or isinstance(value.value, str) == isinstance(old.value, str):
+        return value
+    return value.with_value(text if isinstance(old.value, str) else parse_scalar(text))

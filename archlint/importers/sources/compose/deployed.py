@@ -19,9 +19,10 @@ from archlint.importers.sources.compose.project import Project
 from archlint.importers.sources.compose.service import Service
 from archlint.importers.sources.compose.volumes import Volume, volume_of
 from archlint.knowledge.words import word_set
+from archlint.production.documents import COMPOSE_FILE, Document
 from archlint.production.identity import COMPOSE, PROJECT_NAME, Address
 from archlint.production.inputs import Inputs
-from archlint.production.model import Production, Reference
+from archlint.production.model import Production, Reference, documents_of
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin, Part, PartlyKnown, gaps_of
 from archlint.production.resources import ComposeService, Resource
 from archlint.production.values import Value
@@ -49,6 +50,7 @@ def deployed(
 ) -> Production:
     """Return the resources, settings and host references of a project's services and volumes."""
     production = Production()
+    documents_of(production).extend(Document(COMPOSE_FILE, part) for file in project.files for part in file.documents)
     for key, service in services.items():
         address = Address(COMPOSE, scope, "service", key)
         untagged_image = service.image_text.rpartition(":")[0] or service.image_text or key

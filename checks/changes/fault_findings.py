@@ -1,0 +1,208 @@
+"""Words the findings on schema faults. They quote keys and quantities, but no other value: it may be a password."""
+
+from __future__ import annotations
+
+import re
+from typing import NamedTuple
+
+from archlint.checks.changes.fault_certainty import Certainty, certainty_of, former_place, similar_field
+from archlint.checks.changes.new_faults import Edited, Validated
+from archlint.checks.changes.unusable_resources import BELOW_REQUEST, INVALID, MILLIBYTES, TOO_SMALL, request_for
+from archlint.checks.kubernetes.invalid_quantities import valid_form
+from archlint.knowledge.deployment_schemas import Shape
+from archlint.plugin import ERROR, INFO, WARNING, Trait
+from archlint.production.changes import Revisions
+from archlint.production.documents import KUSTOMIZATION
+from archlint.production.findings import FileFinding
+from archlint.production.naming import name_object
+from archlint.production.objects import Object
+from archlint.production.parts import UNKNOWN_TEXT, Origin
+from archlint.production.shapes import Fault, Node, Problem, type_of
+
+_SEVERITIES = {Certainty.SURE: ERROR, Certainty.LIKELY: WARNING, Certainty.UNLIKELY: INFO}
+_TYPE_NAMES = {
+    "string": "a string",
+    "integer": "an integer",
+    "number": "a number",
+    "boolean": "a boolean",
+    "array": "a list",
+    "object": "a mapping",
+    "null": "empty",
+}
+_PLAIN_STEP = re.compile(r"\[?[\w./-]{0,100}\]?")
+_SHOWN_STEPS = 3
+
+
+class _Wording(NamedTuple):
+    summary: str
+    message: str
+    remedy: str
+
+
+def finding_of(fault: Fault, edit: Edited, revisions: Revisions) -> FileFinding:
+    _, document = edit
+    certainty = certainty_of(fault, edit, revisions)
+    wording = _wording(fault, edit, certainty)
+    node = fault.node
+    is_own_key = fault.problem is not Problem.MISSING and isinstance(node.part.name, str)
+    return FileFinding(
+        at=_origin(fault),
+        about=document.source.address,
+        rule=fault.problem.value,
+        key=" ".join(filter(None, (fault.problem.value, _joined(node.steps), fault.detail))),
+        severity=_SEVERITIES[certainty],
+        summary=wording.summary,
+        message=wording.message,
+        remedy=wording.remedy,
+        quoted=(_plain(str(node.part.name)),) if is_own_key else tuple(fault.detail.split("|")),
+        traits=(Trait.GUESS,) if certainty is Certainty.LIKELY else (),
+    )
+
+
+def _origin(fault: Fault) -> Origin:
+    """Return where to correct the fault. A template writes the keys, but a values file may hold the value."""
+    node = fault.node
+    key = node.part.name
+    if fault.problem is Problem.UNKNOWN_FIELD and node.parent is not None and isinstance(key, str):
+        return node.parent.part.written_key(key)
+    return node.part.origin
+
+
+def _wording(fault: Fault, edit: Edited, certainty: Certainty) -> _Wording:
+    _, document = edit
+    match fault.problem:
+        case Problem.WRONG_TYPE:
+            return _wrong_type(fault, document)
+        case Problem.MISSING:
+            return _missing_field(fault, document, certainty)
+        case Problem.UNKNOWN_FIELD:
+            return _unknown_field(fault.node, edit, certainty)
+        case Problem.WRONG_KIND:
+            return _wrong_kind(fault, document)
+        case Problem.RESOURCES:
+            return _unusable_resource(fault, document)
+
+
+def _wrong_type(fault: Fault, document: Validated) -> _Wording:
+    node = fault.node
+    assert node.shape is not None
+    actual = fault.detail or type_of(node.part)
+    expected = _expected_types(node.shape)
+    path = _path(node)
+    found = "a number" if actual == "integer" and "string" in node.shape.scalars else _TYPE_NAMES[actual]
+    if actual == "null":
+        remedy = f"Remove `{path}`, or give it a value."
+    elif "string" in node.shape.scalars and actual not in ("array", "object"):
+        remedy = "Add `| quote` in the template." if document.is_template else "Put the value in quotes."
+    elif actual == "string" and node.part.number() is not None and not node.shape.items:
+        remedy = "Remove the quotes around the number."
+    else:
+        remedy = f"Write `{path}` as {expected}, and check its indentation."
+    return _Wording(
+        f"`{path}` must be {expected}",
+        f"{_tool(document)} rejects {_subject(document)} because `{path}` is {found} instead of {expected}",
+        remedy,
+    )
+
+
+def _expected_types(shape: Shape) -> str:
+    names = [name for name in shape.scalars if name != "null"]
+    names += ["array"] * bool(shape.items) + ["object"] * shape.takes_mapping
+    return " or ".join(_TYPE_NAMES[name] for name in names)
+
+
+def _missing_field(fault: Fault, document: Validated, certainty: Certainty) -> _Wording:
+    *others, last = (f"`{key}`" for key in fault.detail.split("|"))
+    fields = f"{', '.join(others)} or {last}" if others else last
+    holder = f"`{_path(fault.node)}`" if fault.node.parent else "it"
+    condition = "" if certainty is Certainty.SURE else ", unless the deploy adds it"
+    return _Wording(
+        f"{_subject(document)} lacks {fields}",
+        f"{_tool(document)} rejects {_subject(document)} because {holder} has no {fields}{condition}",
+        f"Set {fields}, or correct its spelling and indentation.",
+    )
+
+
+def _unknown_field(field: Node, edit: Edited, certainty: Certainty) -> _Wording:
+    _, document = edit
+    assert field.parent is not None
+    key = f"`{_plain(str(field.part.name))}`"
+    place = f"in `{_path(field.parent)}`" if field.parent.parent else "at the top level"
+    effect = "Compose rejects the file" if document.is_compose_file else "the deploy fails or ignores it"
+    condition = "" if certainty is Certainty.SURE else ", unless the field is newer than archlint's schema"
+    former = former_place(field, edit)
+    if former is not None and former.parent is not None and former.parent.parent is not None:
+        remedy = f"Move {key} back to `{_path(former.parent)}`."
+    elif similar := similar_field(field):
+        remedy = f"Rename {key} to `{similar}`."
+    else:
+        remedy = f"Correct the indentation or spelling of {key}, or remove it."
+    return _Wording(
+        f"{key} isn't a known field {place}",
+        f"{key} isn't a known field {place} of {_subject(document)}, so {effect}{condition}",
+        remedy,
+    )
+
+
+def _wrong_kind(fault: Fault, document: Validated) -> _Wording:
+    version, _, kind = fault.detail.rpartition("/")
+    part = document.source.part
+    problem = f"`{part['apiVersion'].text()}` has no kind `{part['kind'].text()}`"
+    return _Wording(
+        problem,
+        f"Kubernetes rejects {_subject(document)} because {problem}",
+        f"Use `apiVersion: {version}` and `kind: {kind}`.",
+    )
+
+
+def _unusable_resource(fault: Fault, document: Validated) -> _Wording:
+    node = fault.node
+    text = node.part.text() or ""
+    path = _path(node)
+    setting = f"`{path}: {text}`"
+    subject = _subject(document)
+    if fault.detail == INVALID:
+        message = f"Kubernetes rejects {subject} because {setting} isn't a valid quantity"
+        return _Wording(f"invalid quantity {setting}", message, f"Use {valid_form(str(node.part.name), text)}.")
+    if fault.detail == BELOW_REQUEST:
+        request = request_for(node).text()
+        message = f"Kubernetes rejects {subject} because {setting} is below the request of {request}"
+        return _Wording(
+            f"{setting} is below its request", message, f"Raise the limit to {request}, or lower the request."
+        )
+    if fault.detail in (MILLIBYTES, TOO_SMALL):
+        unit = "thousandths of a byte" if fault.detail == MILLIBYTES else "less than 1MiB"
+        effect = "so its containers can't start" if "limits" in node.steps else "so it gets almost none"
+        remedy = f"Write `{text[:-1]}Mi`." if fault.detail == MILLIBYTES else "Use a size such as `512Mi` or `1Gi`."
+        return _Wording(f"{setting} means {unit}", f"{setting} in {subject} means {unit}, {effect}", remedy)
+    message = f"{setting} in {subject} means millions of cores, so its pods are never scheduled"
+    return _Wording(f"{setting} is a size", message, "Use a number of cores, such as `2` or `500m`.")
+
+
+def _tool(document: Validated) -> str:
+    source = document.source
+    if document.is_compose_file:
+        return "Compose"
+    return "Kustomize" if not isinstance(source, Object) and source.schema == KUSTOMIZATION else "Kubernetes"
+
+
+def _subject(document: Validated) -> str:
+    source = document.source
+    if isinstance(source, Object):
+        return name_object(source).replace(UNKNOWN_TEXT, "*")
+    return "an object" if _tool(document) == "Kubernetes" else source.part.file.name
+
+
+def _path(node: Node) -> str:
+    """Return the end of a value's path, such as `env[VERBOSE].value`."""
+    steps = node.steps[-_SHOWN_STEPS:]
+    return _joined(steps[1:] if steps[0].startswith("[") else steps)
+
+
+def _joined(steps: tuple[str, ...]) -> str:
+    return "".join(_plain(step) if step.startswith("[") else f".{_plain(step)}" for step in steps).removeprefix(".")
+
+
+def _plain(step: str) -> str:
+    """Return a key or name, or `*` if it is other text that a mistake has turned into a key."""
+    return step.replace(UNKNOWN_TEXT, "*") if _PLAIN_STEP.fullmatch(step) else "*"

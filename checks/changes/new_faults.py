@@ -1,0 +1,217 @@
+"""Finds the schema faults that a change adds to Kubernetes objects, kustomizations and Compose files."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Hashable, Iterator, Sequence
+from functools import cached_property
+
+from archlint.production.changes import Revisions
+from archlint.production.documents import COMPOSE_FILE, KUSTOMIZATION, UNIDENTIFIED_OBJECT, Document
+from archlint.production.model import Production, deployers_of, documents_of, hooks_of
+from archlint.production.objects import Object, owners_of
+from archlint.production.parts import Part
+from archlint.production.workloads import KNATIVE, SERVING
+lazy from archlint.checks.changes.unusable_resources import INVALID, resource_faults
+lazy from archlint.knowledge.deployment_schemas import kinds, shape_named
+lazy from archlint.production.shapes import Fault, Node, Problem, faults_of, is_old_boolean, nodes_in
+
+_YAML_KEY = re.compile(r"""["']?apiVersion["']? ?:""")
+_PLACEMENT_RULES = ("core.v1.PodAffinityTerm", "core.v1.WeightedPodAffinityTerm", "core.v1.TopologySpreadConstraint")
+
+
+class Validated:
+    """An object or document of one revision, with its values and their faults. Both are found on first use."""
+
+    def __init__(self, source: Object | Document, production: Production) -> None:
+        self.source = source
+        self.production = production
+
+    @cached_property
+    def nodes(self) -> list[Node]:
+        root = self._root()
+        return [] if root is None else list(nodes_in(root))
+
+    @cached_property
+    def faults(self) -> list[Fault]:
+        faults = list(self._identity_faults())
+        for node in self.nodes:
+            faults += resource_faults(node)
+            if self.is_written:
+                faults += (*faults_of(node), *self._old_boolean_faults(node))
+        return [fault for fault in faults if not self._is_harmless(fault) and not self._has_own_check(fault)]
+
+    @cached_property
+    def is_written(self) -> bool:
+        """Return False for an object that archlint derives from a Terraform block or the values of a remote chart."""
+        if isinstance(self.source, Document):
+            return True
+        origin = self.source.part.written_key("apiVersion")
+        return _YAML_KEY.match(origin.file.text, origin.start) is not None
+
+    @property
+    def is_compose_file(self) -> bool:
+        return isinstance(self.source, Document) and self.source.schema == COMPOSE_FILE
+
+    @property
+    def is_template(self) -> bool:
+        return isinstance(self.source, Object) and "{{" in self.source.file.text
+
+    def _root(self) -> Node | None:
+        source = self.source
+        if isinstance(source, Document):
+            return Node(source.part, shape_named(source.schema))
+        if shape := shape_named(_schema_of(source.part)):
+            return Node(source.part, shape)
+        # The schemas of custom workloads repeat that of a pod. Knative's differs.
+        if source.kind in SERVING and source.kind != KNATIVE and source.spec["template"].is_mapping:
+            spec = Node(source.spec, None, Node(source.part, None))
+            return Node(source.spec["template"], shape_named("core.v1.PodTemplateSpec"), spec)
+        return None
+
+    def _identity_faults(self) -> Iterator[Fault]:
+        """Yield a missing `apiVersion`, `kind` or name, and a kind that its API version doesn't have."""
+        part = self.source.part
+        root = Node(part, None)
+        if isinstance(self.source, Object):
+            if self.is_written and (correct := _correct_identity(part)):
+                yield Fault(Problem.WRONG_KIND, Node(part["apiVersion"], None, root), correct)
+        elif self.source.schema == UNIDENTIFIED_OBJECT:
+            yield from (Fault(Problem.MISSING, root, key) for key in ("apiVersion", "kind") if not part[key])
+            # Other tools' files, such as a kubeconfig, have a kind but no name.
+            if shape_named(_schema_of(part)):
+                yield Fault(Problem.MISSING, root, "metadata.name")
+
+    def _old_boolean_faults(self, node: Node) -> Iterator[Fault]:
+        """Yield a fault for an unquoted `yes` or `off` in place of a string. Kustomize would add the quotes."""
+        source = self.source
+        part = node.part
+        if not isinstance(source, Object) or not is_old_boolean(part) or node.shape is None:
+            return
+        origin = part.value_origin
+        is_unquoted = part.file is source.file and part.file.text[origin.start : origin.end] == part.value
+        if is_unquoted and "boolean" not in node.shape.scalars and not self._may_be_kustomized:
+            yield Fault(Problem.WRONG_TYPE, node, "boolean")
+
+    def _is_harmless(self, fault: Fault) -> bool:
+        """Return whether the fault is in the value of an object's own annotation, which Kustomize turns into text."""
+        steps = fault.node.steps
+        return steps[:-1] == ("metadata", "annotations") and self._may_be_kustomized
+
+    def _has_own_check(self, fault: Fault) -> bool:
+        """Return whether KUB005 or KUB006 reports the fault. They don't see hooks."""
+        source = self.source
+        shape = fault.node.shape
+        if not isinstance(source, Object) or shape is None:
+            return False
+        is_visited = self.production.workload_at(source.address) is not None or source.kind == "PersistentVolumeClaim"
+        is_of_placement = fault.problem is Problem.MISSING and shape.name in _PLACEMENT_RULES
+        return is_visited and (is_of_placement or (fault.problem, fault.detail) == (Problem.RESOURCES, INVALID))
+
+    @cached_property
+    def _may_be_kustomized(self) -> bool:
+        source = self.source
+        if isinstance(source, Document):
+            return False
+        # Flux runs Kustomize on all that it applies, even on a chart's output.
+        deployers = owners_of(source) or deployers_of(self.production)
+        if any("fluxcd.io" in deployer.kind for deployer in deployers):
+            return True
+        has_kustomization = any(document.schema == KUSTOMIZATION for document in documents_of(self.production))
+        return has_kustomization and not self.is_template
+
+
+Edited = tuple[Validated | None, Validated]
+"""The old version of an object or document, unless it is new, and its new version."""
+
+
+def new_faults(revisions: Revisions) -> Iterator[tuple[Edited, Fault]]:
+    """Yield the faults of the head revision that the base has neither in the same place nor, moved, in another."""
+    edited, removed = _edits(revisions)
+    added: list[tuple[Edited, Fault]] = []
+    gone: list[Fault] = []
+    for old, new in edited:
+        old_faults = old.faults if old else []
+        added += (((old, new), fault) for fault in _beyond(new.faults, old_faults))
+        gone += _beyond(old_faults, new.faults)
+    if not added:
+        return
+    gone += (fault for old in removed for fault in old.faults)
+    moved = Counter(map(_content, gone))
+    for edit, fault in added:
+        moved[_content(fault)] -= 1
+        if moved[_content(fault)] < 0:
+            yield edit, fault
+
+
+def _edits(revisions: Revisions) -> tuple[list[Edited], list[Validated]]:
+    """Return the new and edited objects and documents, and the removed ones. Equal ones aren't validated."""
+    pairs: list[tuple[Object | Document | None, Object | Document | None]] = []
+    pairs += ((change.before, change.after) for change in revisions.objects)
+    old_others = _other_sources(revisions.before)
+    pairs += [(old_others.pop(key, None), new) for key, new in _other_sources(revisions.after).items()]
+    pairs += ((old, None) for old in old_others.values())
+    edited: list[Edited] = []
+    removed = []
+    for old, new in pairs:
+        before = Validated(old, revisions.before) if old else None
+        if new is None:
+            removed += filter(None, [before])
+        # Not `!=`, for which `1` and `true` are equal. Quotes around `yes` only show in the file.
+        elif old is None or repr(old.part.value) != repr(new.part.value) or _text_of(old) != _text_of(new):
+            edited.append((before, Validated(new, revisions.after)))
+    return edited, removed
+
+
+def _text_of(source: Object | Document) -> str:
+    origin = source.part.value_origin
+    return origin.file.text[origin.start : origin.end]
+
+
+def _other_sources(production: Production) -> dict[Hashable, Object | Document]:
+    """Return the hooks and documents by address, and by their position among those with the same address."""
+    counts = Counter[Hashable]()
+    sources: dict[Hashable, Object | Document] = {}
+    others: Sequence[Object | Document] = (*hooks_of(production), *documents_of(production))
+    for source in others:
+        counts[source.address] += 1
+        sources[source.address, counts[source.address]] = source
+    return sources
+
+
+def _beyond(faults: Sequence[Fault], others: Sequence[Fault]) -> Iterator[Fault]:
+    """Yield the faults that have no counterpart at the same place among the others."""
+    remaining = Counter(map(_place, others))
+    for fault in faults:
+        remaining[_place(fault)] -= 1
+        if remaining[_place(fault)] < 0:
+            yield fault
+
+
+def _place(fault: Fault) -> Hashable:
+    return fault.problem, fault.detail, fault.node.steps
+
+
+def _content(fault: Fault) -> Hashable:
+    """Return what stays the same when a fault moves, or something around it is renamed."""
+    part = fault.node.part
+    key = part.name if isinstance(part.name, str) else ""
+    return fault.problem, fault.detail, key, part.text()
+
+
+def _schema_of(document: Part) -> str:
+    return f"{document['apiVersion'].text()}/{document['kind'].text()}"
+
+
+def _correct_identity(document: Part) -> str:
+    """Return the `apiVersion/kind` that was meant if a built-in kind is misspelt or in the wrong group, else ""."""
+    if shape_named(_schema_of(document)):
+        return ""
+    version = document["apiVersion"].text()
+    kind = (document["kind"].text() or "").lower()
+    # Another version may be older or newer than the table, or belong to a custom resource.
+    if all(known_version != version for known_version, _ in kinds()):
+        return ""
+    meant = sorted(f"{known_version}/{known}" for known_version, known in kinds() if known.lower() == kind)
+    return meant[-1] if meant else ""

@@ -1,0 +1,53 @@
+"""Requests, limits and sizes with which a pod can't run."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from decimal import Decimal
+
+from archlint.knowledge.deployment_schemas import QUANTITY
+from archlint.production.parts import Part
+from archlint.production.quantities import has_invalid_unit, quantity
+from archlint.production.shapes import Fault, Node, Problem
+
+INVALID, MILLIBYTES, TOO_SMALL, SIZE_AS_CPU, BELOW_REQUEST = "invalid", "millibytes", "small", "size", "below-request"
+
+_SIZES = ("memory", "storage", "ephemeral-storage", "sizeLimit")
+_MEBIBYTE = 2**20
+
+
+def resource_faults(node: Node) -> Iterator[Fault]:
+    """Yield the fault of a value that is a Kubernetes quantity, if it has one."""
+    if node.shape is not None and node.shape.name == QUANTITY and (detail := _what_is_wrong(node)):
+        yield Fault(Problem.RESOURCES, node, detail)
+
+
+def request_for(limit: Node) -> Part:
+    """Return the request for the same resource as a limit. It is absent for any other quantity."""
+    section = limit.parent
+    if section is None or section.parent is None or section.part.name != "limits":
+        return limit.part.with_value(None)
+    return section.parent.part["requests"][limit.part.name]
+
+
+def _what_is_wrong(node: Node) -> str:
+    part = node.part
+    amount = _amount(part)
+    if amount is None:
+        return INVALID if has_invalid_unit(part) else ""
+    text = part.text() or ""
+    # Kubernetes prints 1.2Gi as `1288490188800m`, so the suffix alone is no mistake.
+    if part.name in _SIZES and 0 < amount < _MEBIBYTE:
+        if text.endswith("m"):
+            return MILLIBYTES
+        if node.steps[-2:] == ("limits", "memory"):
+            return TOO_SMALL
+    if node.steps[-2:] == ("requests", "cpu") and text.endswith(("Mi", "Gi", "M", "G")) and amount > 0:
+        return SIZE_AS_CPU
+    requested = _amount(request_for(node))
+    is_of_claim = part.name == "storage"  # Kubernetes doesn't compare these
+    return BELOW_REQUEST if not is_of_claim and requested is not None and amount < requested else ""
+
+
+def _amount(part: Part) -> Decimal | None:
+    return quantity(part.text() or "")
