@@ -35,12 +35,24 @@ NOT_REQUIRED = {
     "core.v1.Sysctl": ("value",),
     "core.v1.SleepAction": ("seconds",),
     "core.v1.LimitRangeSpec": ("limits",),
+    "core.v1.PreferredSchedulingTerm": ("preference",),
+    "batch.v1.PodFailurePolicy": ("rules",),
+    "storage.k8s.io/v1/CSIDriver": ("spec",),
+    "storage.v1.TokenRequest": ("audience",),
 }
 ALSO_REQUIRED = {
     "core.v1.Container": ("image",),
     "core.v1.Probe": ("exec|httpGet|tcpSocket|grpc",),
     "core.v1.PodTemplateSpec": ("spec",),
+    "core.v1.ExecAction": ("command",),
+    "core.v1.SecretKeySelector": ("name",),
+    "core.v1.ConfigMapKeySelector": ("name",),
+    "core.v1.PersistentVolumeClaimSpec": ("accessModes", "resources"),
     "batch.v1.JobTemplateSpec": ("spec",),
+    "batch.v1.JobSpec.template": ("spec",),
+    "batch.v1.JobSpec.template.spec": ("restartPolicy",),
+    "networking.v1.IngressBackend": ("service|resource",),
+    "networking.v1.IngressServiceBackend": ("port",),
 }
 CLOSED_TYPES = (
     *(f"core.v1.{action}Action" for action in ("Exec", "HTTPGet", "TCPSocket", "GRPC")),
@@ -151,6 +163,10 @@ def of_kubernetes(swagger: Schema) -> Iterable[Shape]:
         definitions[key]["properties"] |= {"status": {}, "sops": {}}
     # The API server also reads a number as a quantity.
     definitions["io.k8s.apimachinery.pkg.api.resource.Quantity"]["type"] = ["string", "number"]
+    # A Job's pod gets shapes of its own, because it requires more than other pods.
+    template = definitions["io.k8s.api.core.v1.PodTemplateSpec"]
+    fields = template["properties"] | {"spec": definitions["io.k8s.api.core.v1.PodSpec"]}
+    definitions["io.k8s.api.batch.v1.JobSpec"]["properties"]["template"] = template | {"properties": fields}
     converter = Converter(definitions, names | kinds, allows_null=True)
     for key in kinds:
         converter.add({"$ref": key}, "")
@@ -181,7 +197,6 @@ def of_kustomize(schema: Schema) -> Iterable[Shape]:
 
 def of_compose(schema: Schema) -> Iterable[Shape]:
     definitions = schema["$defs"]
-    schema["properties"]["version"] = {}  # Compose ignores it
     converter = Converter(definitions, {key: f"compose.{key}" for key in definitions}, allows_null=False)
     converter.add(schema, COMPOSE_FILE)
     return converter.shapes.values()

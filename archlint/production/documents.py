@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
+
 from msgspec import Struct
 
 from archlint.production.identity import Address
@@ -19,3 +21,11 @@ class Document(Struct, frozen=True):
     @property
     def address(self) -> Address:
         return Address("", "", "file", self.part.file.name)
+
+
+def unidentified_objects(documents: Iterable[Part]) -> Iterator[Document]:
+    """Yield the documents that have an object's name but not its `apiVersion` and `kind`, or the reverse."""
+    for part in documents:
+        has_name = bool(part["metadata"].first("name", "generateName"))
+        if has_name != bool(part["apiVersion"] and part["kind"]):
+            yield Document(UNIDENTIFIED_OBJECT, part)

@@ -1,4 +1,4 @@
-"""Quantities of Kubernetes, such as `250m`, `64Mi` and `1e3`."""
+"""Quantities of Kubernetes, such as `250m`, `64Mi` and `1e3`, and sizes of Docker."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ NUMBER_WITH_UNIT = re.compile(r"(\d[\d.,]{0,20}) ?([A-Za-z]{0,12})")
 _POWERS = {"n": -9, "u": -6, "m": -3, "k": 3, "M": 6, "G": 9, "T": 12, "P": 15, "E": 18}
 _FACTORS = {suffix: Decimal(10) ** power for suffix, power in _POWERS.items()}
 _FACTORS |= {f"{prefix}i": Decimal(1024) ** power for power, prefix in enumerate("KMGTPE", start=1)}
+_DOCKER_SIZE = re.compile(r"(\d+(?:\.\d+)?)\s*(?:([kmgtp])i?b?|b)?", re.IGNORECASE)
+_DOCKER_UNITS = "kmgtp"
 
 
 @lru_cache(maxsize=1024)
@@ -37,3 +39,15 @@ def is_no_quantity(part: Part) -> bool:
 def has_invalid_unit(part: Part) -> bool:
     """Return whether a value is a number that Kubernetes rejects, such as `1GB`. A word may be a placeholder."""
     return is_no_quantity(part) and NUMBER_WITH_UNIT.fullmatch(part.text() or "") is not None
+
+
+def docker_bytes(text: str) -> int | None:
+    """Return the bytes of a Docker size such as `300M`, `1gb` or `512`, or None. Each unit is a power of 1024."""
+    match = _DOCKER_SIZE.fullmatch(text.strip())
+    if match is None:
+        return None
+    digits, unit_letter = match.groups()
+    if len(digits) > 20:  # too long for a real size
+        return None
+    power = _DOCKER_UNITS.index(unit_letter.lower()) + 1 if unit_letter else 0
+    return int(Decimal(digits) * 1024**power)

@@ -23,6 +23,7 @@ class Problem(StrEnum):
     WRONG_TYPE = "type"
     MISSING = "required"
     UNKNOWN_FIELD = "field"
+    REPEATED = "repeated"
     WRONG_KIND = "kind"
     RESOURCES = "resources"
 

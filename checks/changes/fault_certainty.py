@@ -76,6 +76,8 @@ def _of_missing_field(fault: Fault, edit: Edited, revisions: Revisions) -> Certa
     old_holders = (node for node in (old.nodes if old else ()) if node.steps == holder.steps)
     if any(node.part[key] for node in old_holders for key in keys):
         return Certainty.SURE
+    if holder.shape is None and new.is_compose_file:  # a file that archlint doesn't read may have the image
+        return Certainty.LIKELY
     # A template leaves the key blank if its value is only passed when the chart is installed.
     if new.is_template and any(key in holder.part.value for key in keys):
         return Certainty.LIKELY
@@ -87,7 +89,9 @@ def _of_missing_field(fault: Fault, edit: Edited, revisions: Revisions) -> Certa
 
 
 def _is_usual(fault: Fault, item: Object, revisions: Revisions) -> bool:
-    """Return whether the deployed workloads all lack the same field of their `spec`, so something must add it."""
-    siblings = [workload.item for workload in revisions.before.workloads if workload.kind == item.kind]
-    is_of_spec = fault.node.steps == ("spec",)
-    return is_of_spec and bool(siblings) and not any(sibling.spec[fault.detail] for sibling in siblings)
+    """Return whether all deployed objects of this kind lack the same field, so something must add it."""
+    siblings = [Validated(sibling, revisions.before) for sibling in revisions.before.objects.of(item.kind)]
+    lacks = (fault.detail, fault.node.shape)
+    return bool(siblings) and all(
+        any((other.detail, other.node.shape) == lacks for other in sibling.faults) for sibling in siblings
+    )

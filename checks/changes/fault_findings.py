@@ -77,6 +77,8 @@ def _wording(fault: Fault, edit: Edited, certainty: Certainty) -> _Wording:
             return _missing_field(fault, document, certainty)
         case Problem.UNKNOWN_FIELD:
             return _unknown_field(fault.node, edit, certainty)
+        case Problem.REPEATED:
+            return _repeated_key(fault.node, document)
         case Problem.WRONG_KIND:
             return _wrong_kind(fault, document)
         case Problem.RESOURCES:
@@ -93,7 +95,7 @@ def _wrong_type(fault: Fault, document: Validated) -> _Wording:
     if actual == "null":
         remedy = f"Remove `{path}`, or give it a value."
     elif "string" in node.shape.scalars and actual not in ("array", "object"):
-        remedy = "Add `| quote` in the template." if document.is_template else "Put the value in quotes."
+        remedy = _how_to_quote(node, document)
     elif actual == "string" and node.part.number() is not None and not node.shape.items:
         remedy = "Remove the quotes around the number."
     else:
@@ -103,6 +105,14 @@ def _wrong_type(fault: Fault, document: Validated) -> _Wording:
         f"{_tool(document)} rejects {_subject(document)} because `{path}` is {found} instead of {expected}",
         remedy,
     )
+
+
+def _how_to_quote(node: Node, document: Validated) -> str:
+    if document.is_template:
+        return "Put the value in quotes in the template, for example with `| quote`."
+    if document.is_applied_by_flux and node.parent is not None and node.part.file is not node.parent.part.file:
+        return "Put quotes inside the variable's value, because Flux drops those around `${NAME}`."
+    return "Put the value in quotes."
 
 
 def _expected_types(shape: Shape) -> str:
@@ -115,10 +125,15 @@ def _missing_field(fault: Fault, document: Validated, certainty: Certainty) -> _
     *others, last = (f"`{key}`" for key in fault.detail.split("|"))
     fields = f"{', '.join(others)} or {last}" if others else last
     holder = f"`{_path(fault.node)}`" if fault.node.parent else "it"
-    condition = "" if certainty is Certainty.SURE else ", unless the deploy adds it"
+    subject = _subject(document)
+    messages = {
+        Certainty.SURE: f"{_tool(document)} rejects {subject} because {holder} has no {fields}",
+        Certainty.LIKELY: f"{_tool(document)} rejects {subject} unless the deploy sets {fields} for {holder}",
+        Certainty.UNLIKELY: f"{subject} relies on another file or on the deploy to set {fields} for {holder}",
+    }
     return _Wording(
-        f"{_subject(document)} lacks {fields}",
-        f"{_tool(document)} rejects {_subject(document)} because {holder} has no {fields}{condition}",
+        f"{subject} lacks {fields}",
+        messages[certainty],
         f"Set {fields}, or correct its spelling and indentation.",
     )
 
@@ -129,7 +144,12 @@ def _unknown_field(field: Node, edit: Edited, certainty: Certainty) -> _Wording:
     key = f"`{_plain(str(field.part.name))}`"
     place = f"in `{_path(field.parent)}`" if field.parent.parent else "at the top level"
     effect = "Compose rejects the file" if document.is_compose_file else "the deploy fails or ignores it"
-    condition = "" if certainty is Certainty.SURE else ", unless the field is newer than archlint's schema"
+    problem = f"{key} isn't a known field {place} of {_subject(document)}"
+    messages = {
+        Certainty.SURE: f"{problem}, so {effect}",
+        Certainty.LIKELY: f"{problem}, and looks misspelt or misplaced. If it is, {effect}",
+        Certainty.UNLIKELY: f"{problem}. It may be newer than archlint's schema",
+    }
     former = former_place(field, edit)
     if former is not None and former.parent is not None and former.parent.parent is not None:
         remedy = f"Move {key} back to `{_path(former.parent)}`."
@@ -137,11 +157,13 @@ def _unknown_field(field: Node, edit: Edited, certainty: Certainty) -> _Wording:
         remedy = f"Rename {key} to `{similar}`."
     else:
         remedy = f"Correct the indentation or spelling of {key}, or remove it."
-    return _Wording(
-        f"{key} isn't a known field {place}",
-        f"{key} isn't a known field {place} of {_subject(document)}, so {effect}{condition}",
-        remedy,
-    )
+    return _Wording(f"{key} isn't a known field {place}", messages[certainty], remedy)
+
+
+def _repeated_key(node: Node, document: Validated) -> _Wording:
+    tool = "Compose" if document.is_compose_file else "Kustomize"
+    problem = f"`{_path(node)}` is set twice"
+    return _Wording(problem, f"{tool} rejects {_subject(document)} because {problem}", "Remove one of the two keys.")
 
 
 def _wrong_kind(fault: Fault, document: Validated) -> _Wording:
@@ -166,14 +188,16 @@ def _unusable_resource(fault: Fault, document: Validated) -> _Wording:
         return _Wording(f"invalid quantity {setting}", message, f"Use {valid_form(str(node.part.name), text)}.")
     if fault.detail == BELOW_REQUEST:
         request = request_for(node).text()
-        message = f"Kubernetes rejects {subject} because {setting} is below the request of {request}"
+        tool = "Docker" if document.is_compose_file else "Kubernetes"
+        message = f"{tool} rejects {subject} because {setting} is below the requested {request}"
         return _Wording(
             f"{setting} is below its request", message, f"Raise the limit to {request}, or lower the request."
         )
     if fault.detail in (MILLIBYTES, TOO_SMALL):
         unit = "thousandths of a byte" if fault.detail == MILLIBYTES else "less than 1MiB"
-        effect = "so its containers can't start" if "limits" in node.steps else "so it gets almost none"
-        remedy = f"Write `{text[:-1]}Mi`." if fault.detail == MILLIBYTES else "Use a size such as `512Mi` or `1Gi`."
+        is_limit = fault.detail == TOO_SMALL or "limits" in node.steps
+        effect = "so the container can't start" if is_limit else "which is almost nothing"
+        remedy = f"Write `{text[:-1]}Mi`." if fault.detail == MILLIBYTES else "Add a unit, or use a larger one."
         return _Wording(f"{setting} means {unit}", f"{setting} in {subject} means {unit}, {effect}", remedy)
     message = f"{setting} in {subject} means millions of cores, so its pods are never scheduled"
     return _Wording(f"{setting} is a size", message, "Use a number of cores, such as `2` or `500m`.")

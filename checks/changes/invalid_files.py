@@ -24,8 +24,9 @@ lazy from archlint.checks.changes.fault_findings import finding_of
         "type": "a value of the wrong type",
         "required": "a missing required field",
         "field": "a field that doesn't belong where it is",
+        "repeated": "a key that is set twice",
         "kind": "a kind that its API version doesn't have",
-        "resources": "a request, limit or size with which a pod can't run",
+        "resources": "a request, limit or size with which a container can't run",
     },
 )
 def invalid_deployment_file(revisions: Revisions) -> Iterator[FileFinding]:
@@ -36,6 +37,7 @@ def invalid_deployment_file(revisions: Revisions) -> Iterator[FileFinding]:
 
     - a value of the wrong type, such as `value: true` in a variable, or a commit hash that YAML reads as a number
     - a missing required field, or a built-in kind with the wrong `apiVersion`
+    - a key with two values, where Compose or Kustomize reads the file
     - a field that moves to where it doesn't belong, typically by a slip in indentation
     - an unknown field in a probe's action, a variable, a label selector or the top level of a Compose file
     - resources that can't run: `memory: 512m` (half a byte), a limit below its request, or a size as a CPU request

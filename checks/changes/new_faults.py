@@ -9,13 +9,13 @@ from functools import cached_property
 
 from archlint.production.changes import Revisions
 from archlint.production.documents import COMPOSE_FILE, KUSTOMIZATION, UNIDENTIFIED_OBJECT, Document
-from archlint.production.model import Production, deployers_of, documents_of, hooks_of
+from archlint.production.model import Production, documents_of, hooks_of
 from archlint.production.objects import Object, owners_of
 from archlint.production.parts import Part
 from archlint.production.workloads import KNATIVE, SERVING
 lazy from archlint.checks.changes.unusable_resources import INVALID, resource_faults
 lazy from archlint.knowledge.deployment_schemas import kinds, shape_named
-lazy from archlint.production.shapes import Fault, Node, Problem, faults_of, is_old_boolean, nodes_in
+lazy from archlint.production.shapes import Fault, Node, Problem, faults_of, is_old_boolean, is_placeholder, nodes_in
 
 _YAML_KEY = re.compile(r"""["']?apiVersion["']? ?:""")
 _PLACEMENT_RULES = ("core.v1.PodAffinityTerm", "core.v1.WeightedPodAffinityTerm", "core.v1.TopologySpreadConstraint")
@@ -39,7 +39,7 @@ class Validated:
         for node in self.nodes:
             faults += resource_faults(node)
             if self.is_written:
-                faults += (*faults_of(node), *self._old_boolean_faults(node))
+                faults += (*faults_of(node), *self._old_boolean_faults(node), *self._repeated_keys(node))
         return [fault for fault in faults if not self._is_harmless(fault) and not self._has_own_check(fault)]
 
     @cached_property
@@ -58,6 +58,10 @@ class Validated:
     def is_template(self) -> bool:
         return isinstance(self.source, Object) and "{{" in self.source.file.text
 
+    @property
+    def is_applied_by_flux(self) -> bool:
+        return isinstance(self.source, Object) and any("fluxcd.io" in owner.kind for owner in owners_of(self.source))
+
     def _root(self) -> Node | None:
         source = self.source
         if isinstance(source, Document):
@@ -71,17 +75,33 @@ class Validated:
         return None
 
     def _identity_faults(self) -> Iterator[Fault]:
-        """Yield a missing `apiVersion`, `kind` or name, and a kind that its API version doesn't have."""
+        """Yield a missing `apiVersion`, `kind` or name, a kind that its API version lacks, or a service's image."""
         part = self.source.part
         root = Node(part, None)
         if isinstance(self.source, Object):
             if self.is_written and (correct := _correct_identity(part)):
                 yield Fault(Problem.WRONG_KIND, Node(part["apiVersion"], None, root), correct)
+        elif self.is_compose_file:
+            services = Node(part["services"], None, root)
+            for name, service in services.part.items():
+                if service.is_mapping and not self._has_image(name):
+                    yield Fault(Problem.MISSING, Node(service, None, services), "image|build")
         elif self.source.schema == UNIDENTIFIED_OBJECT:
             yield from (Fault(Problem.MISSING, root, key) for key in ("apiVersion", "kind") if not part[key])
             # Other tools' files, such as a kubeconfig, have a kind but no name.
             if shape_named(_schema_of(part)):
                 yield Fault(Problem.MISSING, root, "metadata.name")
+
+    def _has_image(self, name: str) -> bool:
+        """Return whether any Compose file may give the service of this name an image."""
+        layers = (document.part["services"][name] for document in documents_of(self.production))
+        return any(layer.first("image", "build", "extends", "provider") or is_placeholder(layer) for layer in layers)
+
+    def _repeated_keys(self, node: Node) -> Iterator[Fault]:
+        """Yield the keys that a mapping has twice. Compose and Kustomize reject them, but kubectl and Helm don't."""
+        part = node.part
+        if part.is_mapping and part.value.repeated and (self.is_compose_file or self._may_be_kustomized):
+            yield from (Fault(Problem.REPEATED, Node(part[key], None, node)) for key in part.value.repeated)
 
     def _old_boolean_faults(self, node: Node) -> Iterator[Fault]:
         """Yield a fault for an unquoted `yes` or `off` in place of a string. Kustomize would add the quotes."""
@@ -97,7 +117,8 @@ class Validated:
     def _is_harmless(self, fault: Fault) -> bool:
         """Return whether the fault is in the value of an object's own annotation, which Kustomize turns into text."""
         steps = fault.node.steps
-        return steps[:-1] == ("metadata", "annotations") and self._may_be_kustomized
+        is_annotation = fault.problem is Problem.WRONG_TYPE and steps[:-1] == ("metadata", "annotations")
+        return is_annotation and self._may_be_kustomized
 
     def _has_own_check(self, fault: Fault) -> bool:
         """Return whether KUB005 or KUB006 reports the fault. They don't see hooks."""
@@ -114,9 +135,7 @@ class Validated:
         source = self.source
         if isinstance(source, Document):
             return False
-        # Flux runs Kustomize on all that it applies, even on a chart's output.
-        deployers = owners_of(source) or deployers_of(self.production)
-        if any("fluxcd.io" in deployer.kind for deployer in deployers):
+        if self.is_applied_by_flux:  # it runs Kustomize even on a chart's output
             return True
         has_kustomization = any(document.schema == KUSTOMIZATION for document in documents_of(self.production))
         return has_kustomization and not self.is_template

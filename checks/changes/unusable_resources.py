@@ -1,4 +1,4 @@
-"""Requests, limits and sizes with which a pod can't run."""
+"""Requests, limits and sizes with which a container can't run."""
 
 from __future__ import annotations
 
@@ -7,30 +7,52 @@ from decimal import Decimal
 
 from archlint.knowledge.deployment_schemas import QUANTITY
 from archlint.production.parts import Part
-from archlint.production.quantities import has_invalid_unit, quantity
+from archlint.production.quantities import docker_bytes, has_invalid_unit, quantity
 from archlint.production.shapes import Fault, Node, Problem
 
 INVALID, MILLIBYTES, TOO_SMALL, SIZE_AS_CPU, BELOW_REQUEST = "invalid", "millibytes", "small", "size", "below-request"
 
 _SIZES = ("memory", "storage", "ephemeral-storage", "sizeLimit")
+_DOCKER_LIMITS = (("compose.service", "mem_limit"), ("compose.deployment.resources.limits", "memory"))
 _MEBIBYTE = 2**20
 
 
 def resource_faults(node: Node) -> Iterator[Fault]:
-    """Yield the fault of a value that is a Kubernetes quantity, if it has one."""
-    if node.shape is not None and node.shape.name == QUANTITY and (detail := _what_is_wrong(node)):
+    """Yield the fault of a Kubernetes quantity or a Compose memory limit, if it has one."""
+    if node.shape is not None and node.shape.name == QUANTITY:
+        detail = _fault_of_quantity(node)
+    else:
+        detail = _fault_of_docker_limit(node) if _is_docker_limit(node) else ""
+    if detail:
         yield Fault(Problem.RESOURCES, node, detail)
 
 
 def request_for(limit: Node) -> Part:
-    """Return the request for the same resource as a limit. It is absent for any other quantity."""
+    """Return the request or reservation for the same resource as a limit. It is absent for any other value."""
     section = limit.parent
+    if section is not None and limit.part.name == "mem_limit":
+        return section.part["mem_reservation"]
     if section is None or section.parent is None or section.part.name != "limits":
         return limit.part.with_value(None)
-    return section.parent.part["requests"][limit.part.name]
+    return section.parent.part.first("requests", "reservations")[limit.part.name]
 
 
-def _what_is_wrong(node: Node) -> str:
+def _is_docker_limit(node: Node) -> bool:
+    holder = node.parent.shape if node.parent else None
+    return holder is not None and (holder.name, node.part.name) in _DOCKER_LIMITS
+
+
+def _fault_of_docker_limit(node: Node) -> str:
+    """Return why the Docker daemon rejects a memory limit (`verifyPlatformContainerResources` in Moby), or ""."""
+    limit = docker_bytes(node.part.text() or "")
+    if not limit:
+        return ""
+    if limit < _MEBIBYTE:
+        return TOO_SMALL
+    return BELOW_REQUEST if limit < (docker_bytes(request_for(node).text() or "") or 0) else ""
+
+
+def _fault_of_quantity(node: Node) -> str:
     part = node.part
     amount = _amount(part)
     if amount is None:

@@ -10,13 +10,13 @@ from archlint.importers.expanders.kustomize import replacements
 from archlint.importers.expanders.kustomize.build import Build
 from archlint.importers.expanders.kustomize.keys import with_canonical_keys
 from archlint.importers.expanders.kustomize.layers import KustomizationLayer
-from archlint.importers.expanders.kustomize.manifests import Manifests, lacks_identity, objects_in
+from archlint.importers.expanders.kustomize.manifests import Manifests, objects_in
 from archlint.importers.expanders.kustomize.resources import KUSTOMIZATION_NAMES, Resource
 from archlint.importers.reading.placeholders import has_placeholders
 from archlint.importers.selection.evidence import ReferencedPath
 from archlint.importers.selection.gaps import Gap
 from archlint.production.certainty import is_certain
-from archlint.production.documents import UNIDENTIFIED_OBJECT, Document
+from archlint.production.documents import unidentified_objects
 from archlint.production.parts import Part
 
 MAX_DEPTH = 40
@@ -66,7 +66,7 @@ class Builder:
                 build.is_exact = False
             elif (documents := self.manifests.documents(path)) is not None:
                 build.resources += map(Resource, objects_in(documents))
-                build.documents += (Document(UNIDENTIFIED_OBJECT, part) for part in documents if lacks_identity(part))
+                build.documents += unidentified_objects(documents)
                 build.is_exact = not has_placeholders(self._repository.open(path).text)
             else:
                 build.lacks(self.manifests.gap(path, "Kubernetes manifest"))

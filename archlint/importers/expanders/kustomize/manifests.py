@@ -127,10 +127,3 @@ def objects_in(documents: Iterable[Part]) -> Iterator[Part]:
             yield from objects_in(part["items"].each())
         elif kind and part["metadata"].is_mapping:
             yield part
-
-
-def lacks_identity(document: Part) -> bool:
-    """Return whether a document has some, but not all, of the `apiVersion`, `kind` and name of an object."""
-    has_name = bool(document["metadata"].first("name", "generateName"))
-    has_type = bool(document["apiVersion"] and document["kind"])
-    return has_name != has_type

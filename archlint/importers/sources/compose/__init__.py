@@ -54,9 +54,10 @@ def recognises(file: SourceFile) -> bool:
     for part in documents:
         if not part.is_mapping:
             return False
-        # A slip in indentation puts a service or its keys at the top level, which must not hide the file.
-        is_surely_compose = has_compose_name and "services" in part.value and not part["services"].is_list
-        if not is_surely_compose and not all(key in _TOP_LEVEL_KEYS or key.startswith("x-") for key in part.value):
+        strays = [value for key, value in part.items() if key not in _TOP_LEVEL_KEYS and not key.startswith("x-")]
+        # A slip in indentation puts a service at the top level, which must not hide the file.
+        may_be_slip = has_compose_name or all(stray["image"].text() for stray in strays)
+        if strays and not (may_be_slip and "services" in part.value and not part["services"].is_list):
             return False
     return has_compose_name or any(
         part["include"].is_list or _are_compose_services(part["services"]) for part in documents

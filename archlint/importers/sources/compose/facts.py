@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from decimal import Decimal
 from pathlib import PurePosixPath
 
 from archlint.importers.drafting import quantities, startup
@@ -20,11 +19,10 @@ from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.service import Service
 from archlint.importers.sources.compose.volumes import volume_of
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
+from archlint.production.quantities import docker_bytes
 
-_BYTES = re.compile(r"(\d+(?:\.\d+)?)\s*(?:([kmgtp])i?b?|b)?", re.IGNORECASE)
 DEFAULT_STOP_GRACE = 10
 """The default `stop_grace_period`, in seconds."""
-_POWERS = "kmgtp"
 _DURABLE_BROKERS = frozenset({"kafka", "redpanda", "pulsar", "rabbitmq"})
 """Brokers that people rely on to keep messages on disk."""
 
@@ -219,22 +217,10 @@ def _state_duration(stated: Layers, statement: Statement, field: str) -> None:
 def _state_memory(spec: Layers, statement: Statement) -> None:
     """Set the memory limit from `deploy.resources` or `mem_limit`."""
     for limit in (spec.at("deploy", "resources", "limits", "memory"), spec["mem_limit"]):
-        size = bytes_of(limit.known() or "")
+        size = docker_bytes(limit.known() or "")
         if size and limit.origin is not None:
             statement.state("memory.limit", quantities.size(size), limit.origin)
             return
-
-
-def bytes_of(text: str) -> int | None:
-    """Return the bytes of a Docker size such as `300M`, `1gb` or `512`, or None. Each unit is a power of 1024."""
-    match = _BYTES.fullmatch(text.strip())
-    if match is None:
-        return None
-    digits, unit_letter = match.groups()
-    if len(digits) > 20:  # too long for a real size
-        return None
-    power = _POWERS.index(unit_letter.lower()) + 1 if unit_letter else 0
-    return int(Decimal(digits) * 1024**power)
 
 
 def _state_deployment(spec: Layers, statement: Statement) -> None:

@@ -24,6 +24,8 @@ from archlint.importers.selection.environments import cluster_in
 from archlint.importers.selection.evidence import Member
 from archlint.importers.selection.gaps import REVIEW_ADVICE, Gap
 from archlint.knowledge.auxiliary_parts import is_auxiliary
+from archlint.production.documents import unidentified_objects
+from archlint.production.model import documents_of
 from archlint.production.objects import Object, Objects, Target, is_object, objects_of
 from archlint.production.parts import SourceFile
 from archlint.production.workloads import SCALED_OBJECT, SERVING, WORKING
@@ -61,6 +63,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     has_gaps = any(not entry.is_secret for entry in sources.inventory.of("unread"))
     draft_objects(objects, draft, sources.searched, is_all_read=not (excluded or has_gaps))
     _skip_objects_without_kind(sources, draft)
+    for file in sources.files:
+        documents_of(draft.production).extend(unidentified_objects(file.documents))
 
 
 def _skip_objects_without_kind(sources: Sources, draft: Draft) -> None:

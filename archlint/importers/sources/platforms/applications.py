@@ -16,7 +16,7 @@ from archlint.production.identity import by_name
 from archlint.production.inputs import Inputs
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
 from archlint.production.programs import Build, Environment, Program, Value, by_shell
-lazy from archlint.importers.sources.compose.facts import bytes_of
+lazy from archlint.production.quantities import docker_bytes
 
 
 def production_files(repository: Repository, applications: Mapping[str, object], form: str) -> list[str]:
@@ -82,7 +82,7 @@ def program_of(
 
 def state_memory(component: Component, limit: Part, bare_unit: str = "") -> None:
     """Set the memory limit. Units are powers of 1024, and `bare_unit` applies to a number without a unit."""
-    size = bytes_of((limit.text() or "") + (bare_unit if limit.number() else ""))
+    size = docker_bytes((limit.text() or "") + (bare_unit if limit.number() else ""))
     if size:
         component.state("memory.limit", quantities.size(size), limit.origin)
 
