@@ -13,6 +13,7 @@ _WORD_BY_DIGITS: dict[Digits, re.Pattern[str]] = {
     "attach": re.compile(r"[A-Z]?[a-z0-9]+|[A-Z]+s?[0-9]*(?![a-z])"),
     "drop": re.compile(r"[A-Z]+s?(?![a-z])|[A-Z]?[a-z]+"),
 }
+_SEPARATORS = re.compile(r"[^a-z0-9]")
 
 
 def words_of_name(name: str, *, digits: Digits = "separate", camel_case: bool = True) -> list[str]:
@@ -23,3 +24,8 @@ def words_of_name(name: str, *, digits: Digits = "separate", camel_case: bool = 
     """
     words = _WORD_BY_DIGITS[digits].findall(name if camel_case else name.lower())
     return list(map(str.lower, words))
+
+
+def normalise_key(key: str) -> str:
+    """Return the form that all spellings of a key share, such as `a.b-c`, `a.bC` and `A_B_C`."""
+    return _SEPARATORS.sub("", key.lower())

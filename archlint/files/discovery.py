@@ -18,6 +18,8 @@ lazy from archlint.files.gitignore import Exclusion
 
 SUFFIXES = ("archlint.yaml", "archlint.yml")
 _ENDINGS = tuple(f".{suffix}" for suffix in SUFFIXES)
+PROPERTIES_FILE = r"(?:application|bootstrap)(?:-([\w.-]{1,60}))?\.(?:properties|ya?ml)"
+"""Its group is the profile."""
 READ_AT_MOST = 16 * 1024 * 1024 + 1
 """Bytes: one more than a manifest may have, so that the reader sees that it is too large."""
 
@@ -49,6 +51,11 @@ def may_cite_code(source: Source) -> bool:
 def is_manifest(name: str) -> bool:
     """Return whether a file is named `archlint.yaml` or `*.archlint.yaml`, or the same with `.yml`."""
     return f".{name}".endswith(_ENDINGS) and not is_lock_or_metadata_file(name)
+
+
+def is_properties_file(name: str) -> bool:
+    """Return whether a file is named like the settings of Spring Boot or Quarkus, such as `application-prod.yml`."""
+    return name.startswith(("application", "bootstrap")) and re.fullmatch(PROPERTIES_FILE, name) is not None
 
 
 def is_lock_or_metadata_file(name: str) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Collection, Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
@@ -15,6 +16,7 @@ from archlint.engine.finishing import with_any_accepted_risks
 from archlint.engine.fixes.stage import try_advised_values
 from archlint.engine.suppression.admission import admit_all
 from archlint.engine.teams.coverage import with_others_named
+from archlint.files.discovery import Source, is_properties_file
 from archlint.files.live_manifests import is_live
 from archlint.files.log import stage
 from archlint.gate.checking import snapshot_checker
@@ -29,7 +31,6 @@ from archlint.gate.snapshots.base_errors import with_base_errors_corrected
 lazy from archlint.engine.reporting.advice import with_unselected_as_advice
 lazy from archlint.engine.request import Request
 lazy from archlint.engine.suppression.baseline import Baseline
-lazy from archlint.files.discovery import Source
 lazy from archlint.files.revision import Revision
 lazy from archlint.gate.configuration.configuration_changes import configuration_change
 lazy from archlint.gate.environments.comparison import compare_environments
@@ -42,6 +43,7 @@ lazy from archlint.gate.file_coverage.broken_manifests import (
 )
 lazy from archlint.gate.file_coverage.deployment_files import with_deployment_files
 lazy from archlint.gate.file_coverage.next_steps import with_steps
+lazy from archlint.gate.file_coverage.unread_properties import verdicts_on_unread_properties
 lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 lazy from archlint.gate.suppression.suggested_ignores import with_hints
 
@@ -63,6 +65,8 @@ def compare_revisions(context: GateContext[Revision]) -> GateResult:
     # 4. Add the files that no system reads, and those whose edits were not followed to the end or raise questions.
     coverage = FileCoverage(result.files)
     coverage = coverage.add_if_absent(verdicts_on_unread_files(default, context, coverage.files))
+    if any(map(is_properties_file, map(os.path.basename, context.revision.changed))):
+        coverage = coverage.override(verdicts_on_unread_properties(environments.results, context))
     coverage = coverage.override((*environments.unchecked, *unchecked)).override(environments.primary.unanswered)
     result = result._replace(files=coverage.verdicts, report=result.report.with_notes(notes_on(coverage.verdicts)))
     # 5. Say how the change alters the way in which it and later changes are checked.

@@ -17,7 +17,7 @@ from archlint.engine.registry.selection import ALL, CORE
 from archlint.engine.request import Request, settings_finder
 from archlint.engine.teams.paths import other_paths
 from archlint.files.base_manifests import read_base_manifests
-from archlint.files.discovery import Source, is_manifest
+from archlint.files.discovery import Source, is_manifest, is_properties_file
 from archlint.files.live_manifests import is_live
 from archlint.files.log import debug
 from archlint.gate.changed_code import changes_code
@@ -82,13 +82,13 @@ def _is_plain_run(request: Request) -> bool:
 
 
 def _is_plain_change(revision: Revision) -> bool:
-    """Return whether git shows the whole change, and it touches no symlink, manifest or configuration file."""
+    """Return whether git shows the whole change, and it touches no symlink, manifest or file of settings."""
     if not revision.commit or not revision.changed:
         return False
     if revision.moved_submodules or revision.not_fetched:
         return False
     names = map(os.path.basename, revision.changed)
-    if any(is_manifest(name) or name in _READ_IN_ANY_FOLDER for name in names):
+    if any(is_manifest(name) or is_properties_file(name) or name in _READ_IN_ANY_FOLDER for name in names):
         return False
     return not any(tree.is_link(path) for path in revision.changed for tree in (revision.tree, revision.now))
 

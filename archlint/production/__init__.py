@@ -19,6 +19,7 @@ To compare two revisions, start at `changes.py`, which pairs the base's objects 
 
 - `value_edits.py` is the only diff of deployment values. `changed_settings.py` finds a component's changed settings,
   `safeguards.py` the edits that weaken a safeguard or cut a resource, and `ratios.py` the factor of a change.
+  `schema_wipes.py` finds the effective settings by which an application starts to drop its tables.
 - `links.py` makes links comparable across formats, `traffic.py` decides when a workload takes over another's traffic,
   and `provenance.py` records the inputs of safeguards whose values are unknown.
 - `blind_spots.py`, `cited_code.py` and `edited_fields.py` hold what the comparison finds, for checks to report.

@@ -1,7 +1,8 @@
-"""The settings inside a value: the flags of a command, or the lines of a configuration file."""
+"""The settings inside a value: the flags of a command, the lines of a configuration file, or Spring's inline JSON."""
 
 from __future__ import annotations
 
+import json
 import re
 from collections import Counter
 from collections.abc import Iterator
@@ -11,6 +12,8 @@ from archlint.production.safeguards import OFF
 from archlint.production.value_edits import ValueEdit
 
 _COMMANDS = re.compile(r"(?i)(args|arguments|command|cmd|flags|opts|options)$")
+_INLINE_JSON = re.compile(r"(?i)spring[._]?application[._]?json$")
+_MAX_KEY_LENGTH = 300
 _NAME = r"[A-Za-z][\w.-]{0,80}"
 _FLAG = re.compile(rf"(?<!\S)(?:-(Xmx)|(?:-D|--?)?({_NAME})=|--({_NAME}) (?!-))(\S+)")
 _SKIPPED = re.compile(rf"(?<!\S)--skip-({_NAME})(?!\S)")
@@ -42,9 +45,12 @@ def settings_in(key: str, value: Part) -> dict[str, list[Part]]:
 
     The result is empty for a value that is neither. An empty value switches a setting off, as `save ""` does in Redis.
     """
-    named_settings = (
-        _parse_flags(list(value.each()) or [value]) if _COMMANDS.search(key) else _parse_config_lines(value)
-    )
+    if _COMMANDS.search(key):
+        named_settings = _parse_flags(list(value.each()) or [value])
+    elif _INLINE_JSON.search(key):
+        named_settings = _parse_json(value)
+    else:
+        named_settings = _parse_config_lines(value)
     settings: dict[str, list[Part]] = {}
     for name, setting in named_settings:
         settings.setdefault(name, []).append(setting)
@@ -67,6 +73,23 @@ def _parse_flags(words: list[Part]) -> list[tuple[str, Part]]:
         flags += ((name, word.with_value(OFF)) for name in _SKIPPED.findall(text))
         pending_flag = text if re.fullmatch(f"--{_NAME}", text) else ""
     return flags
+
+
+def _parse_json(value: Part) -> list[tuple[str, Part]]:
+    """Return the dotted name and value of each scalar in a JSON object."""
+    try:
+        document = json.loads(value.text() or "{}")
+    except ValueError, RecursionError:  # a template, or a text with which the application doesn't start
+        return []
+    settings = []
+    waiting: list[tuple[str, object]] = [("", document)]
+    while waiting:
+        name, inner = waiting.pop()
+        if isinstance(inner, dict) and len(name) < _MAX_KEY_LENGTH:
+            waiting += ((f"{name}.{key}".lstrip("."), item) for key, item in reversed(inner.items()))
+        elif name and isinstance(inner, str | int | float):
+            settings.append((name, value.with_value(inner)))
+    return settings
 
 
 def _parse_config_lines(file: Part) -> list[tuple[str, Part]]:

@@ -20,6 +20,7 @@ lazy from archlint.production.data_directories import DataDirectory
 lazy from archlint.production.monitoring import Monitoring
 lazy from archlint.production.programs import Program
 lazy from archlint.production.provenance import Provenance
+lazy from archlint.production.schema_wipes import SettingsOwner
 lazy from archlint.production.workloads import Selecting, Workload, services_of
 
 WAY_THROUGH_CALLS = "x-archlint-calls"
@@ -114,6 +115,7 @@ class Production(Struct):
     """The type and cloud name of each resource in which a Terraform backend keeps its state or locks."""
     _deployers: list[Object] = field(default_factory=list)
     _dropped_paths: set[str] = field(default_factory=set)
+    _settings_owners: list[SettingsOwner] = field(default_factory=list)
 
     def add(self, other: Production) -> None:
         """Merge in another `Production`'s objects, workloads, resources, moves, references and inputs."""
@@ -226,6 +228,11 @@ def tracers_of(production: Production) -> dict[Address, Callable[[], Provenance]
 def data_directories_of(production: Production) -> list[DataDirectory]:
     """Return the data directories of database servers, which importers add. They are not in the plugin API."""
     return production._data_directories
+
+
+def settings_owners_of(production: Production) -> list[SettingsOwner]:
+    """Return what has application settings, which importers add. It is not in the plugin API."""
+    return production._settings_owners
 
 
 def mesh_rules_of(production: Production) -> list[Object]:

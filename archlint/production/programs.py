@@ -42,6 +42,8 @@ class Environment(Struct, frozen=True):
 
     variables: Mapping[str, Value] = field(default_factory=dict)
     hidden: Hidden = "nothing"
+    overridden: tuple[tuple[str, Value], ...] = ()
+    """The names and values that a later definition of the same variable replaces."""
 
     def get(self, name: str, asked_at: Origin) -> Value | None:
         """Return a variable; None if it is absent, or an unknown value at `asked_at` if a missing file may set it.
@@ -113,7 +115,7 @@ class Program(Struct, frozen=True):
     `is_probed_from_start`: a probe that restarts it waits for its port.
     `ports` are those that its container declares. `volumes` are the folders that outlive it, or None if not known.
     `awaits_probe_of_image`: a rolling update waits only for a `HEALTHCHECK` of the image.
-    `sidecars` are the programs of the other containers in its pod or task.
+    `sidecars` are the programs of the other containers in its pod or task. `initialisers` run before it.
     `image_expression` tells images apart whose names or tags are unknown.
     """
 
@@ -139,6 +141,7 @@ class Program(Struct, frozen=True):
     is_probed_from_start: bool = False
     awaits_probe_of_image: bool = False
     sidecars: tuple[Program, ...] = ()
+    initialisers: tuple[Program, ...] = ()
     image_expression: ImageExpression = field(default_factory=ImageExpression)
 
 

@@ -22,6 +22,8 @@ SET = "set"
 NONE = "none"
 NOT_KNOWN = "unknown"
 UNSET = "unset"
+SCHEMA = "schema"
+"""The name of the rows, in both tables, for settings that drop or rebuild tables."""
 
 _EXEMPT = "-"
 _LONGEST_PATH = 200
@@ -100,6 +102,17 @@ def cut_of(keys: Iterable[str], before: str, after: str) -> str | None:
     if before == after:
         return None
     return _first_fitting(_rows_for("cuts.tsv", path_of(keys)), before, after)
+
+
+def is_schema_key(key: str) -> bool:
+    """Return whether some value of a setting may drop or rebuild tables."""
+    path = path_of([key])
+    return any(row.keys.search(path) for row in _schema_rows())
+
+
+@cache
+def _schema_rows() -> list[_Row]:
+    return [row for table in ("safeguards.tsv", "cuts.tsv") for row in _rows(table) if row.name == SCHEMA]
 
 
 def _first_fitting(rows: Iterable[_Row], before: str | None, after: str | None) -> str | None:

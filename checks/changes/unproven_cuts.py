@@ -13,9 +13,12 @@ from archlint.production.objects import Object
 lazy from archlint.checks.changes.cuts import Cut, cut_by_deletion, cut_values
 lazy from archlint.checks.changes.lost_backups import LostBackup, lost_backups
 lazy from archlint.checks.changes.queue_names import AbandonedQueue, HalfRename, abandoned_queues, half_renames
+lazy from archlint.checks.changes.schema_changes import schema_changes
 lazy from archlint.checks.changes.value_words import edit_in_words, key_in_words
 lazy from archlint.checks.changes.volumes import may_lose_data, unproven_mount_edit
 lazy from archlint.production.resources import Resource
+lazy from archlint.production.safeguards import SCHEMA
+lazy from archlint.production.schema_wipes import NewWipe
 
 _LOWER_LIMITS = {
     "capacity": "the remaining capacity can handle peak load",
@@ -95,6 +98,7 @@ def unproven_cut(change: Revisions | EditedField) -> Iterator[FileFinding]:
     - adding a second instance of something that may be a scheduler
     - running a backup job much less often, editing what it backs up, or stopping one that may have a successor
     - moving a pod with disks to another zone or node
+    - a setting that drops or rebuilds a schema, if the files don't show whether production uses it
 
     The same edits to manifest fields are reported too. The gate (the check of a change against its base commit) lists
     the file as not checked and doesn't block the change. Lowering a limit isn't reported if it fixes a finding in the
@@ -151,7 +155,10 @@ def _field_finding(field: EditedField) -> FileFinding:
 
 
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
-    yield from map(_cut_finding, cut_values(revisions))
+    schemas = schema_changes(revisions)
+    cuts = (cut for cut in cut_values(revisions) if cut.name != SCHEMA or not schemas.replaces_cut(cut.value))
+    yield from map(_cut_finding, cuts)
+    yield from (_wipe_finding(wipe) for wipe in schemas.unreported if not wipe.is_certain)
     if base_backup_jobs(revisions):
         yield from (_backup_finding(loss) for loss in lost_backups(revisions) if not loss.is_certain)
     yield from map(_half_rename_finding, half_renames(revisions))
@@ -173,6 +180,24 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
                 f"That is safe only if {_CONDITIONS_OF_DELETIONS[name]}",
                 remedy=either(_CONFIRM, f"Restore {name_address(thing.address)}"),
             )
+
+
+def _wipe_finding(wipe: NewWipe) -> FileFinding:
+    key = wipe.setting.key
+    value = wipe.setting.value
+    quoted = (key, value.text) if value.is_known else (key,)
+    shown = value.text if value.is_known else "an unknown value"
+    return FileFinding(
+        at=value.origin,
+        about=wipe.address,
+        key=key,
+        rule="lost-support",
+        summary=f"`{key}` may wipe the schema of '{wipe.address.name}'",
+        message=f"`{key}` may now be {shown} for {name_address(wipe.address)}. "
+        f"That is safe only if production doesn't use this value, or {CONDITIONS[SCHEMA]}",
+        quoted=quoted,
+        remedy=either(_CONFIRM, "Revert the change"),
+    )
 
 
 def _dropped_store_finding(item: Object) -> FileFinding:

@@ -14,10 +14,12 @@ from archlint.production.objects import Object
 from archlint.production.resources import Resource
 lazy from archlint.checks.changes import guarded
 lazy from archlint.checks.changes.lost_backups import LostBackup, lost_backups
+lazy from archlint.checks.changes.schema_changes import schema_changes
 lazy from archlint.checks.changes.unknown_safeguards import edited_unknown_safeguards
 lazy from archlint.checks.changes.value_words import edit_in_words, key_in_words
 lazy from archlint.checks.changes.weakenings import Weakening, provides_safeguard, weakenings
-lazy from archlint.production.safeguards import NONE, SET, type_of, weakened_safeguard
+lazy from archlint.production.safeguards import NONE, SCHEMA, SET, type_of, weakened_safeguard
+lazy from archlint.production.schema_wipes import NewWipe
 lazy from archlint.production.stores import store_at
 
 HARMS = {
@@ -81,7 +83,8 @@ def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]
     - cutting a grace period to a few seconds
     - moving to spot instances
     - overriding a safe default with a first setting, such as `fsync: off`
-    - setting a variable that makes Hibernate, TypeORM, Flyway or Liquibase drop or rebuild the schema
+    - making Hibernate, Spring Data Cassandra, TypeORM, Flyway or Liquibase drop or rebuild the schema, also in a new
+      workload: by a variable, an argument, `SPRING_APPLICATION_JSON`, a properties file, or activating a profile
 
     It compares the evaluated values of all objects and resources, and the values passed to charts and modules outside
     the repository. A deleted line counts if its default is known. Each edited line gets one warning, or none if another
@@ -92,8 +95,8 @@ def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]
     single replica, unless a new technology has it built in. If one component or call replaces another, the two are
     compared.
 
-    Not reported: replica counts that an autoscaler overrides, and disabled components. CHG008 covers scaling to 0 and
-    lowered limits.
+    Not reported: replica counts that an autoscaler overrides, disabled components, and schema settings that are
+    overridden, in an inactive profile or for an in-memory database. CHG008 covers scaling to 0 and lowered limits.
 
     Why it matters: the deploy succeeds, and nothing looks different until you need the safeguard. Edits like these are
     often meant for another environment, or left over from a test.
@@ -165,7 +168,13 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     for thing in revisions.deleted:
         if thing.address not in jobs:
             yield from _deleted_safeguard_findings(thing, revisions)
-    all_weakenings = list(weakenings(revisions))
+    schemas = schema_changes(revisions)
+    all_weakenings = [
+        weakening
+        for weakening in weakenings(revisions)
+        if weakening.safeguard != SCHEMA or not schemas.is_harmless(weakening.value)
+    ]
+    yield from (_wipe_finding(wipe) for wipe in schemas.unreported if wipe.is_certain)
     yield from (_weakening_finding(weakening, revisions) for weakening in all_weakenings if weakening.is_certain)
     # An uncertain weakening makes the result unknown, unless that safeguard is already reported there.
     # For example, a deleted block has no known default, but the switch inside it does.
@@ -177,6 +186,21 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     unknown.update(edited_unknown_safeguards(revisions))
     if unknown:
         raise Unknown(*sorted(unknown))
+
+
+def _wipe_finding(wipe: NewWipe) -> FileFinding:
+    key = wipe.setting.key
+    value = wipe.setting.value
+    return FileFinding(
+        at=value.origin,
+        about=wipe.address,
+        key=key,
+        traits=_traits_of(SCHEMA),
+        summary=f"`{key}` can wipe the schema of '{wipe.address.name}'",
+        message=f"`{key}` is now {value.text} for {name_address(wipe.address)}, so {HARMS[SCHEMA]}",
+        quoted=(key, value.text),
+        remedy=either("Revert the change", f"Set `{key}` only in a profile that production doesn't activate"),
+    )
 
 
 def _backup_finding(loss: LostBackup) -> FileFinding:

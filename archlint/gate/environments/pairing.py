@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from posixpath import basename
 
 from archlint.engine.findings.results import FileVerdict
+from archlint.files.discovery import is_properties_file
 from archlint.files.inventory import Contents, EnvironmentPair, Productions, Variant
 from archlint.files.revision import Revision
 from archlint.gate.diff.lines import ChangedFile
@@ -167,7 +168,7 @@ def _may_deploy(path: str, revision: Revision, primary_verdict: FileVerdict | No
     is_data = name.endswith(word_list("ending of a deployment file")) and not name.endswith(".json")
     # A template can read each file of its chart.
     is_in_chart = not name.endswith(word_list("ending of a document")) and bool(charts_around(path, revision))
-    return (is_data or is_in_chart) and purpose_of(name) is None
+    return (is_data or is_in_chart or is_properties_file(basename(name))) and purpose_of(name) is None
 
 
 def charts_around(path: str, revision: Revision) -> list[str]:

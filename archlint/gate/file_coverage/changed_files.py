@@ -254,7 +254,8 @@ class ChangedFileVerdicts:
         drawn = (
             path for snapshot in self._snapshots for draft in snapshot.drafts.values() for path in draft.drawn_from
         )
-        return {*self._base_inventory.inputs, *self._head_inventory.inputs, *map(os.path.realpath, set(drawn))}
+        read = {*drawn, *(path for snapshot in self._snapshots for path in snapshot.properties_files)}
+        return {*self._base_inventory.inputs, *self._head_inventory.inputs, *map(os.path.realpath, read)}
 
     def _touched_unread_parts(self, path: str) -> list[UnreadInput]:
         """Return the unread parts that the edits to this file affect, and that need a review.

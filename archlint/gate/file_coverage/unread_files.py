@@ -73,7 +73,7 @@ def unread_files(
             if request.stand_in and (is_in_run or is_above_run) and _is_edited_manifest(path, revision):
                 yield path, []
         elif is_in_run and not includes_folder(searched, folder) and _changes_production(path, revision, request):
-            owners = _owners(folder, manifests)
+            owners = owners_of(folder, manifests)
             remaining = [owner for owner in owners if not opts_out(owner)]
             if remaining or not owners:
                 yield path, remaining
@@ -105,7 +105,7 @@ def changes_only_image_tags(file: ChangedFile) -> bool:
     return True
 
 
-def _owners(folder: str, manifests: Sequence[Source]) -> list[Source]:
+def owners_of(folder: str, manifests: Sequence[Source]) -> list[Source]:
     """Return the manifests that a folder's deployment files may belong to, nearest first.
 
     These are the closest ones at or above the folder, and any that share more of its path, as `pay/docs` does with

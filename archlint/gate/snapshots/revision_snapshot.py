@@ -23,6 +23,7 @@ lazy from archlint.engine.live.joining import JoinedManifest
 lazy from archlint.engine.request import Request
 lazy from archlint.importers.selection.evidence import AppliedRoot
 lazy from archlint.importers.selection.repository import Repository
+lazy from archlint.production.model import settings_owners_of
 lazy from archlint.system.elements import System
 
 
@@ -66,6 +67,12 @@ class RevisionSnapshot:
     @property
     def applied_roots(self) -> list[AppliedRoot]:
         return [root for repository in self.repositories for root in repository.applied]
+
+    @property
+    def properties_files(self) -> set[str]:
+        """Return the paths of the properties files that the drafted workloads load, or may load."""
+        owners = (owner for draft in self.drafts.values() for owner in settings_owners_of(draft.production))
+        return {path for owner in owners for path in owner.files}
 
     def with_report(self, report: Report) -> RevisionSnapshot:
         return RevisionSnapshot(report, self.sources, self.drafts, self.request, self._analyses, self.written)

@@ -60,6 +60,7 @@ from archlint.importers.sources.applications.code import Files
 from archlint.importers.sources.applications.folders import Folders
 from archlint.importers.sources.applications.lifecycle import record_probe_of_image, state_lifecycle
 from archlint.importers.sources.applications.retries.drafting import RetriedWriteDrafter
+from archlint.importers.sources.applications.schema_settings import record_config_maps, record_settings
 from archlint.importers.sources.applications.settings_to_fields import FieldWriter
 from archlint.importers.sources.applications.sidecars import state_scheduler_of_sidecar
 from archlint.importers.sources.applications.targets import Targets
@@ -95,6 +96,7 @@ def state_applications(draft: Draft, repositories: Sequence[Repository]) -> None
         programs_here = [program for program in waiting if program.origin.file in files_inside]
         waiting = [program for program in waiting if program.origin.file not in files_inside]
         _state_programs(programs_here, draft, repository, targets)
+    record_config_maps(draft.production)
 
 
 def _state_store_images(programs: Sequence[Program], draft: Draft, repository: Repository) -> None:
@@ -131,6 +133,7 @@ def _state_programs(programs: Sequence[Program], draft: Draft, repository: Repos
         if component.section == "services":
             state_lifecycle(application, component)
             record_probe_of_image(application, draft.addresses.get(component.name), draft.production)
+        record_settings(application, component, draft)
     retries.state()
     for folder, claims in folders.open_claims().items():
         report_tie(folder, [Application(*claim, files) for claim in claims], with_source, draft, repository)

@@ -178,6 +178,11 @@ class Application:
     @cached_property
     def container_files(self) -> Mapping[str, Text]:
         """Return the files that are mounted, or copied by their name or folder, by their paths in the container."""
+        return {path: text for path in self.container_paths if (text := self.file(path))}
+
+    @cached_property
+    def container_paths(self) -> list[str]:
+        """Return the paths in the container to which something is mounted or copied, without reading any file."""
         paths: list[str] = []
         context = self.source.context if self.source else ""
         for source, target in self.image.copies:
@@ -188,7 +193,7 @@ class Application:
                 paths += mounted or [mount.target]
             else:
                 paths.append(mount.target)
-        return {path: text for path in paths if (text := self.file(path))}
+        return list(dict.fromkeys(paths))
 
     def _container_paths(self, folder: str, source: str, target: str, *, into_folder: bool = False) -> list[str]:
         """Return the container paths of the files that a mount or `COPY` adds, or none for a very large folder.

@@ -30,6 +30,11 @@ class Text(CodeText):
     def is_known(self) -> bool:
         return self.text != UNKNOWN_TEXT
 
+    @property
+    def holder(self) -> Origin | None:
+        """Return the place of the value that this text is, or None for a whole file."""
+        return self._fallback
+
     @cached_property
     def code(self) -> str:
         """Return the text with spaces in place of its comments. In a configuration file, these are whole lines."""

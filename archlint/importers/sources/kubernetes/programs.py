@@ -59,6 +59,9 @@ def program_of(workload: Workload, objects: Objects, directory: Directory) -> Pr
         has_stop_hook=has_stop_hook(workload),
         is_probed_from_start=_is_probed_from_start(main),
         sidecars=tuple(_sidecars(workload, objects)),
+        initialisers=tuple(
+            program_of_helper(init, workload, objects) for init in workload.pod["initContainers"].each()
+        ),
         image_expression=_image_expression(main),
     )
 
@@ -165,7 +168,7 @@ def _command_words(command: Part, variables: dict[str, str]) -> tuple[Value, ...
 
 def environment_of(container: Part, namespace: str, objects: Objects) -> Environment:
     """Return the variables of a container, and what may hide further ones. The values of Secrets are unknown."""
-    variables: dict[str, Value] = {}
+    definitions: list[tuple[str, Value]] = []
     # What may set further variables: "nothing", only a "secret", or an unread "file", which could set anything.
     are_lists_complete = is_whole(container["env"]) and is_whole(container["envFrom"])
     hidden: Hidden = "nothing" if are_lists_complete else "file"
@@ -181,18 +184,20 @@ def environment_of(container: Part, namespace: str, objects: Objects) -> Environ
             continue
         for key, part in (*source_object.part["data"].items(), *source_object.part["stringData"].items()):
             value = Value(UNKNOWN_TEXT, source.origin) if is_secret else Value.of(part)
-            variables[f"{source['prefix'].text() or ''}{key}"] = value
+            definitions.append((f"{source['prefix'].text() or ''}{key}", value))
 
     # `env` overrides `envFrom`, and its values may refer to earlier variables as `$(NAME)`.
-    texts = {name: value.text for name, value in variables.items()}
+    texts = {name: value.text for name, value in definitions}
     for variable in container["env"].each():
         name = variable["name"].text() or ""
         source = variable["valueFrom"]
         part = config_map_value(source["configMapKeyRef"], namespace, objects) if source else variable["value"]
         is_unresolved_reference = source and not part
         texts[name] = UNKNOWN_TEXT if is_unresolved_reference else expand_variables(Value.of(part).text, texts)
-        variables[name] = Value(texts[name], part.origin if part else variable.origin)
-    return Environment(variables, hidden)
+        definitions.append((name, Value(texts[name], part.origin if part else variable.origin)))
+    variables = dict(definitions)
+    overridden = [(name, value) for name, value in definitions if value is not variables[name]]
+    return Environment(variables, hidden, tuple(overridden))
 
 
 def mounts_of(workload: Workload, objects: Objects) -> Iterator[Mount]:

@@ -4,21 +4,24 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 
+from msgspec import Struct
+
+from archlint.common.name_words import normalise_key
+from archlint.files.discovery import PROPERTIES_FILE, is_properties_file
 from archlint.importers.reading.rewritten import read_edited
 from archlint.importers.sources.applications.application import Application, LibraryUse
+from archlint.importers.sources.applications.code import Code
 from archlint.importers.sources.applications.formats.lookups import Lookup, by_key
 from archlint.importers.sources.applications.texts import Text
-from archlint.production.parts import UNKNOWN_TEXT, Part, SourceError
-from archlint.production.programs import Value
+from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceError
+from archlint.production.programs import Environment, Value
 
 Layer = dict[str, tuple[str, Value]]
 """The key as it is written and its value, by normalised key."""
 
-_SEPARATORS = re.compile(r"[^a-z0-9]")
-_FILE = re.compile(r"(?:application|bootstrap)(?:-([\w.-]{1,60}))?\.(?:properties|ya?ml)")
 _PLACEHOLDER = re.compile(r"\$\{([^{}:]{1,200})(:[^{}]{0,500})?\}")
 _PROPERTY = re.compile(r"([^=:\s]++)\s*+[=:]?\s*+(.*)")
 _MAVEN_PLACEHOLDER = re.compile(r"(?<=: )@[\w.-]{1,80}@")
@@ -36,76 +39,91 @@ _MAX_NESTING = 3
 _MAX_REFERENCES = 8
 
 
-def _normalise_key(key: str) -> str:
-    return _SEPARATORS.sub("", key.lower())
-
-
 def _to_layer(pairs: Mapping[str, Value]) -> Layer:
-    return {_normalise_key(key): (key, value) for key, value in pairs.items()}
+    return {normalise_key(key): (key, value) for key, value in pairs.items()}
+
+
+class PropertyDocument(Struct, frozen=True):
+    """The properties of a file for one profile expression. `layer` is None if they cannot be read."""
+
+    text: Text
+    profile: str
+    layer: Layer | None
+    is_mounted: bool
+
+
+class PropertySources(Struct, frozen=True):
+    """The places that give a program its properties. `origin` declares the program."""
+
+    origin: Origin
+    environment: Environment
+    words: Sequence[Value] = ()
+    documents: Sequence[PropertyDocument] = ()
+    """Lowest precedence first, apart from their profiles."""
+    code: Code | None = None
+    is_jar_known: bool = False
 
 
 class Properties:
-    """An application's properties. `is_open`: a place outside the repository may override any property of the files."""
+    """An application's properties. `is_open`: a place outside the repository may override any property of the files.
 
-    def __init__(self, application: Application) -> None:
-        self._application = application
-        # Layers are ordered by precedence, highest first: arguments, inline JSON, variables, then files.
-        self._layers = [_to_layer(_properties_in_arguments(application))]
-        if inline := application.environment.variables.get("SPRING_APPLICATION_JSON"):
-            self._layers += [
-                layer or {} for _, layer in _layers_in_file("inline.yml", Text.inside("inline.yml", inline))
-            ]
-        self._layers.append(_to_layer(application.environment.variables))
+    With `assumed_profiles`, they are what these profiles give if no such place exists.
+    """
+
+    def __init__(self, sources: PropertySources, assumed_profiles: str | None = None) -> None:
+        self.sources = sources
+        # Layers are ordered by precedence, highest first.
+        self._layers = [layer for layer, _ in layers_above_files(sources)]
         self._first_file_layer = len(self._layers)
         self.is_open = False  # until the files are loaded, assume that nothing unread overrides them
 
-        mounted = [
-            (path, text)
-            for path, text in application.container_files.items()
-            if _is_properties_file(path) and "/src/" not in path
-        ]
-        in_jar = _files_in_jar(application)
-        documents = [*_documents_in(in_jar or [], is_mounted=False), *_documents_in(mounted, is_mounted=True)]
-        are_all_readable = self._add_file_layers(documents)
-        self.is_open = in_jar is None or not are_all_readable or self._has_unread_sources(is_mounted=bool(mounted))
-
-    def _add_file_layers(self, documents: list[tuple[bool, str, Layer | None]]) -> bool:
-        """Add the layers of the documents whose profiles apply, and return whether all of those could be read."""
         # Load the layers without a profile first, because they may set the active profiles.
-        self._layers += [layer for _, profile, layer in reversed(documents) if not profile and layer is not None]
-        active_profiles = self._active_profiles()
-        del self._layers[self._first_file_layer :]
-
-        ranks = [
-            (is_mounted, _profile_priority(profile, active_profiles), index)
-            for index, (is_mounted, profile, _) in enumerate(documents)
-        ]
-        applying = [documents[index] for _, priority, index in sorted(ranks, reverse=True) if priority >= 0]
-        for _, profile, layer in applying:
-            if layer is not None:
-                may_be_inactive = bool(profile) and active_profiles is None
-                self._layers.append(_with_unknown_values(layer) if may_be_inactive else layer)
-        return all(layer is not None for _, _, layer in applying)
-
-    def _active_profiles(self) -> list[str] | None:
-        """Return the active profiles, or None if the files do not show them."""
-        code = self._application.code
-        default_profile = "prod" if code and code.package(("quarkus-*",)) else "default"
-        configured = (
+        plain = [document.layer for document in reversed(sources.documents) if not document.profile]
+        self._layers += filter(None, plain)
+        self.chosen_profiles = (
             self.get("spring.profiles.active") or self.get("quarkus.profile") or self.get("spring.profiles.default")
         )
-        is_given_elsewhere = configured is None and self._application.environment.hidden == "file"
-        active = self.texts("spring.profiles.include") + (
-            configured.text.split(",") if configured else [default_profile]
-        )
+        active_profiles = self._active_profiles(assumed_profiles)
+        del self._layers[self._first_file_layer :]
+
+        are_all_readable = self._add_file_layers(active_profiles)
+        is_mounted = any(document.is_mounted for document in sources.documents)
+        self.may_be_overridden = not are_all_readable or self._has_unread_sources(is_mounted=is_mounted)
+        self.is_open = assumed_profiles is None and (self.may_be_overridden or not sources.is_jar_known)
+
+    def _add_file_layers(self, active_profiles: list[str] | None) -> bool:
+        """Add the layers of the documents whose profiles apply, and return whether all of those could be read."""
+        documents = self.sources.documents
+        ranks = [
+            (document.is_mounted, _profile_priority(document.profile, active_profiles), index)
+            for index, document in enumerate(documents)
+        ]
+        applying = [documents[index] for _, priority, index in sorted(ranks, reverse=True) if priority >= 0]
+        for document in applying:
+            if document.layer is not None:
+                may_be_inactive = bool(document.profile) and active_profiles is None
+                self._layers.append(_with_unknown_values(document.layer) if may_be_inactive else document.layer)
+        return all(document.layer is not None for document in applying)
+
+    @property
+    def default_profile(self) -> str:
+        code = self.sources.code
+        return "prod" if code and code.package(("quarkus-*",)) else "default"
+
+    def _active_profiles(self, assumed: str | None) -> list[str] | None:
+        """Return the active profiles, or None if the files do not show them."""
+        chosen = assumed or (self.chosen_profiles.text if self.chosen_profiles else self.default_profile)
+        active = [name.strip() for name in (*self.texts("spring.profiles.include"), *chosen.split(","))]
         active = [
             profile.strip() for name in active for profile in (name, *self.texts(f"spring.profiles.group.{name}"))
         ]
-        return None if is_given_elsewhere or any(UNKNOWN_TEXT in name for name in active) else active
+        is_given_elsewhere = self.chosen_profiles is None and self.sources.environment.hidden == "file"
+        is_unknown = is_given_elsewhere or any(UNKNOWN_TEXT in name for name in active)
+        return None if is_unknown and not assumed else active
 
     def _has_unread_sources(self, *, is_mounted: bool) -> bool:
         """Return whether properties may also come from a config server or from a file that was not read."""
-        code = self._application.code
+        code = self.sources.code
         imports = " ".join(self.texts("spring.config.import"))
         server_switch = self.get("spring.cloud.config.enabled")
         is_server_disabled = server_switch is not None and server_switch.text == "false"
@@ -113,14 +131,14 @@ class Properties:
             code is not None and code.package(_CONFIGURATION_SERVERS) is not None
         )
         has_unread_location = any(map(self.get, _CONFIG_LOCATION_KEYS)) and not is_mounted
-        inline = self._application.environment.variables.get("SPRING_APPLICATION_JSON")
+        inline = self.sources.environment.variables.get("SPRING_APPLICATION_JSON")
         is_inline_json_unreadable = inline is not None and not inline.text.lstrip().startswith("{")
         has_unread_imports = "classpath:" in imports or is_inline_json_unreadable
         return (has_server and not is_server_disabled) or has_unread_location or has_unread_imports
 
     def get(self, key: str, depth: int = 0) -> Value | None:
         """Return the value of a property with its placeholders filled in, or None. A list is joined with commas."""
-        spelling = _normalise_key(key)
+        spelling = normalise_key(key)
         for index, layer in enumerate(self._layers):
             # An unread source may override the files, so only arguments and variables are reliable.
             if index == self._first_file_layer and self.is_open:
@@ -128,7 +146,17 @@ class Properties:
             if spelling in layer:
                 _, value = layer[spelling]
                 return self._fill_placeholders(value, depth)
-        return Value(UNKNOWN_TEXT, self._application.program.origin) if self.is_open else None
+        return Value(UNKNOWN_TEXT, self.sources.origin) if self.is_open else None
+
+    def written_key(self, key: str) -> str:
+        """Return a key as the place that decides its value spells it."""
+        spelling = normalise_key(key)
+        return next((layer[spelling][0] for layer in self._layers if spelling in layer), key)
+
+    def is_from_files(self, key: str) -> bool:
+        """Return whether only the files decide a property, because no argument or variable sets it."""
+        spelling = normalise_key(key)
+        return not any(spelling in layer for layer in self._layers[: self._first_file_layer])
 
     def texts(self, key: str) -> list[str]:
         """Return the comma-separated items of a property, or an empty list."""
@@ -142,7 +170,7 @@ class Properties:
     def _fill_placeholders(self, value: Value, depth: int) -> Value:
         """Resolve the `${name:default}` placeholders in a value. `depth` limits references between properties."""
         origins = [value.origin]
-        environment = self._application.environment
+        environment = self.sources.environment
 
         def replacement(match: re.Match[str]) -> str:
             """Return the value or default of one `${name:default}` placeholder, and record its origin."""
@@ -169,7 +197,20 @@ class Properties:
 
 @lru_cache(maxsize=1)
 def properties_of(application: Application) -> Properties:
-    return Properties(application)
+    return Properties(sources_of(application))
+
+
+@lru_cache(maxsize=1)
+def sources_of(application: Application) -> PropertySources:
+    """Return an application's command, variables and property files."""
+    paths = [path for path in application.container_paths if _is_properties_file(path) and "/src/" not in path]
+    mounted = [(path, text) for path in paths if (text := application.file(path))]
+    in_jar = _files_in_jar(application)
+    documents = [*documents_in(in_jar or [], is_mounted=False), *documents_in(mounted, is_mounted=True)]
+    program = application.program
+    return PropertySources(
+        program.origin, application.environment, application.words, documents, application.code, in_jar is not None
+    )
 
 
 def properties(use: LibraryUse) -> Lookup:
@@ -213,24 +254,41 @@ def appsettings(use: LibraryUse) -> Lookup:
     )
 
 
-def _properties_in_arguments(application: Application) -> dict[str, Value]:
-    """Return the properties that `-Dkey=value` and `--key=value` set, on the command line or in Java's options."""
+def layers_above_files(sources: PropertySources) -> list[tuple[Layer, Origin | None]]:
+    """Return the arguments, inline JSON, system properties and variables, in this order of precedence.
+
+    The layer of the inline JSON comes with the place of the value that holds it.
+    """
+    variables = sources.environment.variables
     words: list[Value] = []
     for variable in _JAVA_OPTIONS:
-        if options := application.environment.variables.get(variable):
+        if options := variables.get(variable):
             words += [Value(option, options.origin) for option in options.text.split()]
-    words += application.words
+    words += sources.words
+    arguments = _flags_in(words, prefix="--")
+    system_properties = _flags_in(words, prefix="-D")
+    variable_layer = _to_layer(variables)
+
+    layers: list[tuple[Layer, Origin | None]] = [(arguments, None)]
+    _, inline = (variable_layer | system_properties | arguments).get("springapplicationjson", ("", None))
+    if inline is not None:
+        documents = _layers_in_file("inline.yml", Text.inside("inline.yml", inline))
+        layers += [(layer, inline.origin) for profile, layer in documents if layer and not profile]
+    return [*layers, (system_properties, None), (variable_layer, None)]
+
+
+def _flags_in(words: Iterable[Value], prefix: str) -> Layer:
+    """Return the properties that words such as `-Dkey=value` or `--key=value` set."""
     values = {}
-    for prefix in ("-D", "--"):  # arguments override system properties
-        for word in words:
-            if word.text.startswith(prefix) and "=" in word.text:
-                key, _, text = word.text.removeprefix(prefix).partition("=")
-                values[key] = Value(text, word.origin)
-    return values
+    for word in words:
+        if word.text.startswith(prefix) and "=" in word.text:
+            key, _, text = word.text.removeprefix(prefix).partition("=")
+            values[key] = Value(text.strip("\"'"), word.origin)
+    return _to_layer(values)
 
 
 def _is_properties_file(path: str) -> bool:
-    return _FILE.fullmatch(posixpath.basename(path)) is not None
+    return is_properties_file(posixpath.basename(path))
 
 
 def _files_in_jar(application: Application) -> list[tuple[str, Text]] | None:
@@ -248,8 +306,8 @@ def _files_in_jar(application: Application) -> list[tuple[str, Text]] | None:
     return [(path, code.files.text(path)) for path in loaded]
 
 
-def _documents_in(files: list[tuple[str, Text]], *, is_mounted: bool) -> Iterator[tuple[bool, str, Layer | None]]:
-    """Yield `is_mounted`, the profile and the layer of each document in property files, lowest precedence first."""
+def documents_in(files: Iterable[tuple[str, Text]], *, is_mounted: bool) -> Iterator[PropertyDocument]:
+    """Yield the documents in property files, which come with their paths, lowest precedence first."""
 
     def precedence(file: tuple[str, Text]) -> tuple[bool, bool]:
         """Rank `application` above `bootstrap`, and `.properties` above YAML."""
@@ -258,7 +316,7 @@ def _documents_in(files: list[tuple[str, Text]], *, is_mounted: bool) -> Iterato
 
     for path, text in sorted(files, key=precedence):
         for profile, layer in _layers_in_file(posixpath.basename(path), text):
-            yield is_mounted, profile, layer
+            yield PropertyDocument(text, profile, layer, is_mounted)
 
 
 def _profile_priority(profile: str, active: list[str] | None) -> int:
@@ -289,7 +347,7 @@ def _with_unknown_values(layer: Layer) -> Layer:
 
 def _layers_in_file(name: str, text: Text) -> Iterator[tuple[str, Layer | None]]:
     """Yield each layer of a property file with its profile expression. The layer is None if it cannot be read."""
-    match = _FILE.fullmatch(name)
+    match = re.fullmatch(PROPERTIES_FILE, name)
     file_profile = (match and match[1]) or ""
     try:
         documents = list(_parse_properties(text) if name.endswith(".properties") else _parse_yaml(text))
