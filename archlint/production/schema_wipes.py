@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from msgspec import Struct
 
@@ -25,6 +25,10 @@ class SchemaSetting(Struct, frozen=True):
     wiping_profiles: frozenset[str] = frozenset()
     wipes_always: bool = False
     is_doubtful: bool = False
+    may_be_in_memory: bool = False
+    """Whether the files show an in-memory database, whose address something unread may replace."""
+    is_of_helper: bool = False
+    """Whether a sidecar or an init container has it. Those often share variables that they never read."""
 
 
 class SchemaSettings(Struct, frozen=True):
@@ -66,13 +70,13 @@ def changed_owners(
             yield old, new
 
 
-def new_wipes(old: SettingsOwner | None, new: SettingsOwner, removed: Sequence[SettingsOwner]) -> Iterator[NewWipe]:
-    """Yield the settings that start to wipe an owner's schema. A new owner may be one of the `removed` ones."""
+def new_wipes(old: SettingsOwner | None, new: SettingsOwner, relatives: Iterable[SettingsOwner]) -> Iterator[NewWipe]:
+    """Yield the settings that start to wipe an owner's schema. A new owner is compared with its `relatives`."""
     settings = new.read().effective
     wiping = [setting for setting in settings if setting.wiping_profiles]
     if not wiping:
         return
-    earlier = [setting for owner in ([old] if old else removed) for setting in owner.read().effective]
+    earlier = [setting for owner in ([old] if old else relatives) for setting in owner.read().effective]
     names = {setting.name for setting in settings}
     # One key may replace another, as Quarkus's `schema-management.strategy` replaces `database.generation`.
     replaced = [setting for setting in earlier if setting.name not in names]
@@ -92,5 +96,7 @@ def new_wipes(old: SettingsOwner | None, new: SettingsOwner, removed: Sequence[S
 def _covers(old: SchemaSetting, new: SchemaSetting) -> bool:
     """Return whether the old setting already wiped the schema wherever the new one does."""
     if new.value.is_known and not old.value.is_known:
+        return False
+    if (old.may_be_in_memory and not new.may_be_in_memory) or (old.is_of_helper and not new.is_of_helper):
         return False
     return old.wipes_always or (not new.wipes_always and new.wiping_profiles <= old.wiping_profiles)

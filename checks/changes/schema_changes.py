@@ -6,82 +6,97 @@ second knows whether it takes effect.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from functools import lru_cache
+from collections.abc import Iterable, Iterator, Sequence
 
 from msgspec import Struct
 
-from archlint.checks.changes.weakenings import weakenings
 from archlint.common.name_words import normalise_key
 from archlint.production.changes import Revisions
 from archlint.production.identity import Address
 from archlint.production.model import Production, settings_owners_of
-from archlint.production.parts import Origin
-from archlint.production.safeguards import SCHEMA
-from archlint.production.schema_wipes import NewWipe, changed_owners, new_wipes
+from archlint.production.parts import Origin, Part
+from archlint.production.safeguards import level_of
+from archlint.production.schema_wipes import NewWipe, SettingsOwner, changed_owners, new_wipes
 from archlint.production.value_edits import ValueEdit
 
 _Written = tuple[str, Origin]
+"""The name of a setting, and a place that sets it."""
+
+
+class _Wipe(Struct, frozen=True):
+    """A new wipe, with all places that set its key for its owner."""
+
+    wipe: NewWipe
+    places: Sequence[_Written]
 
 
 class SchemaChanges(Struct, frozen=True):
-    """The names and places that workloads read, and those of them that belong to a new wipe.
+    """What a change does to the effective settings. `read` are the places that changed workloads read.
 
-    `unreported` are the new wipes that no edited value reports as a weakening.
+    `followed` are the places that they read in the base, if it is known what takes effect without them.
     """
 
     read: Sequence[_Written]
-    wiping: Sequence[_Written]
-    unreported: Sequence[NewWipe]
+    followed: Sequence[_Written]
+    wipes: Sequence[_Wipe]
 
-    def is_harmless(self, edit: ValueEdit) -> bool:
-        """Return whether workloads read an edited value, and it makes none of them wipe its schema."""
-        return _is_among(edit, self.read) and not _is_among(edit, self.wiping)
+    def keeps_weakening(self, edit: ValueEdit) -> bool:
+        """Return whether an edited value is part of a new wipe, or its effect is not known."""
+        if level_of(edit.after) is None and _sets_any(edit.before, edit, self.followed):
+            return False
+        return self._keeps(edit, self.wipes)
 
-    def replaces_cut(self, edit: ValueEdit) -> bool:
-        """Return whether the effective settings show what an edited value does, so that its name needn't."""
-        return _is_among(edit, self.read)
+    def keeps_cut(self, edit: ValueEdit) -> bool:
+        """Return whether an edited value is part of a possible wipe, or its effect is not known."""
+        return self._keeps(edit, [new for new in self.wipes if not new.wipe.is_certain])
+
+    def _keeps(self, edit: ValueEdit, wipes: Sequence[_Wipe]) -> bool:
+        is_read = _sets_any(edit.after, edit, self.read)
+        return not is_read or any(_sets_any(edit.after, edit, new.places) for new in wipes)
+
+    def unreported(self, edits: Iterable[ValueEdit], *, is_certain: bool) -> list[NewWipe]:
+        """Return the certain or the possible wipes that none of the reported edits is part of, one for each line."""
+        wipes = [new for new in self.wipes if new.wipe.is_certain == is_certain]
+        reported = list(edits) if wipes else []
+        by_line: dict[tuple[str, int], NewWipe] = {}
+        for new in wipes:
+            if not any(_sets_any(edit.after, edit, new.places) for edit in reported):
+                by_line.setdefault(_line_of(new.wipe.setting.value.origin), new.wipe)
+        return list(by_line.values())
 
 
-@lru_cache(maxsize=1)
 def schema_changes(revisions: Revisions) -> SchemaChanges:
     """Return what a change does to the effective schema settings of all workloads."""
-    before = settings_owners_of(revisions.before)
-    after = settings_owners_of(revisions.after)
-    addresses = {owner.address for owner in after}
     read: list[_Written] = []
-    wipes: list[tuple[NewWipe, list[_Written]]] = []
-    for old, new in changed_owners(before, after, revisions.new_address):
+    followed: list[_Written] = []
+    wipes: list[_Wipe] = []
+    before = settings_owners_of(revisions.before)
+    for old, new in changed_owners(before, settings_owners_of(revisions.after), revisions.new_address):
         if _is_stopped(new.address, revisions.after):
             continue
-        written = new.read().written
-        read += written
-        # A new workload may be a renamed one, or run the same application as another.
-        relatives = (
-            owner
-            for owner in before
-            if revisions.new_address(owner.address) not in addresses or set(owner.files).intersection(new.files)
-        )
-        for wipe in new_wipes(old, new, [] if old else list(relatives)):
-            wipes.append((wipe, [(name, origin) for name, origin in written if name == wipe.setting.name]))
-    wiping = [place for _, places in wipes for place in places]
-    return SchemaChanges(read, wiping, _unreported(wipes, revisions) if wipes else [])
+        settings = new.read()
+        read += settings.written
+        names = {setting.name for setting in settings.effective}
+        # Without the source, a file in the image may take the place of a deleted variable.
+        followed += (place for place in (old.read().written if old else ()) if new.has_source or place[0] in names)
+        for wipe in new_wipes(old, new, () if old else _relatives_of(new, revisions)):
+            places = [(name, origin) for name, origin in settings.written if name == wipe.setting.name]
+            wipes.append(_Wipe(wipe, places))
+    return SchemaChanges(read, followed, wipes)
 
 
-def _unreported(wipes: Sequence[tuple[NewWipe, Sequence[_Written]]], revisions: Revisions) -> list[NewWipe]:
-    """Return one wipe for each line that no weakening reports. Each wipe comes with the places of its key."""
-    edits = [each.value for each in weakenings(revisions) if each.safeguard == SCHEMA and each.is_certain]
-    by_line: dict[tuple[str, int], NewWipe] = {}
-    for wipe, places in sorted(wipes, key=lambda pair: not pair[0].is_certain):
-        if not any(_is_among(edit, places) for edit in edits):
-            by_line.setdefault(_line_of(wipe.setting.value.origin), wipe)
-    return list(by_line.values())
+def _relatives_of(new: SettingsOwner, revisions: Revisions) -> Iterator[SettingsOwner]:
+    """Yield the base's owners that a new one may replace, or with which it shares a properties file."""
+    remaining = {owner.address for owner in settings_owners_of(revisions.after)}
+    for old in settings_owners_of(revisions.before):
+        if revisions.new_address(old.address) not in remaining or set(old.files).intersection(new.files):
+            yield old
 
 
-def _is_among(edit: ValueEdit, written: Sequence[_Written]) -> bool:
-    """Return whether an edit sets one of these names at its place. A line of embedded YAML has only the last key."""
-    ending = normalise_key(edit.keys[-1])
-    line = _line_of(edit.after.origin)
+def _sets_any(side: Part, edit: ValueEdit, written: Sequence[_Written]) -> bool:
+    """Return whether one side of an edit sets one of these names at its place."""
+    ending = normalise_key(edit.keys[-1])  # a line of embedded YAML only has the last key
+    line = _line_of(side.origin)
     return any(name.endswith(ending) and _line_of(origin) == line for name, origin in written)
 
 

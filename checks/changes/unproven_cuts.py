@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import chain
 
 from archlint.plugin import INFO, Trait, check, either
 from archlint.production.changes import Revisions, base_backup_jobs
@@ -16,6 +17,7 @@ lazy from archlint.checks.changes.queue_names import AbandonedQueue, HalfRename,
 lazy from archlint.checks.changes.schema_changes import schema_changes
 lazy from archlint.checks.changes.value_words import edit_in_words, key_in_words
 lazy from archlint.checks.changes.volumes import may_lose_data, unproven_mount_edit
+lazy from archlint.checks.changes.weakenings import weakenings
 lazy from archlint.production.resources import Resource
 lazy from archlint.production.safeguards import SCHEMA
 lazy from archlint.production.schema_wipes import NewWipe
@@ -156,9 +158,10 @@ def _field_finding(field: EditedField) -> FileFinding:
 
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     schemas = schema_changes(revisions)
-    cuts = (cut for cut in cut_values(revisions) if cut.name != SCHEMA or not schemas.replaces_cut(cut.value))
+    cuts = [cut for cut in cut_values(revisions) if cut.name != SCHEMA or schemas.keeps_cut(cut.value)]
     yield from map(_cut_finding, cuts)
-    yield from (_wipe_finding(wipe) for wipe in schemas.unreported if not wipe.is_certain)
+    blocked = (weakening.value for weakening in weakenings(revisions) if weakening.is_certain)
+    yield from map(_wipe_finding, schemas.unreported(chain((cut.value for cut in cuts), blocked), is_certain=False))
     if base_backup_jobs(revisions):
         yield from (_backup_finding(loss) for loss in lost_backups(revisions) if not loss.is_certain)
     yield from map(_half_rename_finding, half_renames(revisions))
@@ -194,7 +197,7 @@ def _wipe_finding(wipe: NewWipe) -> FileFinding:
         rule="lost-support",
         summary=f"`{key}` may wipe the schema of '{wipe.address.name}'",
         message=f"`{key}` may now be {shown} for {name_address(wipe.address)}. "
-        f"That is safe only if production doesn't use this value, or {CONDITIONS[SCHEMA]}",
+        "That is safe only if production doesn't use this value, or can afford to lose its tables",
         quoted=quoted,
         remedy=either(_CONFIRM, "Revert the change"),
     )

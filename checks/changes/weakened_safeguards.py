@@ -172,9 +172,10 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     all_weakenings = [
         weakening
         for weakening in weakenings(revisions)
-        if weakening.safeguard != SCHEMA or not schemas.is_harmless(weakening.value)
+        if weakening.safeguard != SCHEMA or schemas.keeps_weakening(weakening.value)
     ]
-    yield from (_wipe_finding(wipe) for wipe in schemas.unreported if wipe.is_certain)
+    certain_edits = (weakening.value for weakening in all_weakenings if weakening.is_certain)
+    yield from map(_wipe_finding, schemas.unreported(certain_edits, is_certain=True))
     yield from (_weakening_finding(weakening, revisions) for weakening in all_weakenings if weakening.is_certain)
     # An uncertain weakening makes the result unknown, unless that safeguard is already reported there.
     # For example, a deleted block has no known default, but the switch inside it does.

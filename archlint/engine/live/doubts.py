@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 
@@ -10,10 +11,11 @@ from msgspec.structs import replace
 from archlint.common.notes import Note
 from archlint.common.phrases import first_few
 from archlint.engine.findings.results import Doubt, FindingRemark, ReportedFinding, with_remarks
+from archlint.files.discovery import is_properties_file
 from archlint.importers.importing import Imported
 from archlint.importers.selection.environments import is_standby, stage_in, words_of
 from archlint.importers.selection.repository import Repository
-from archlint.plugin import INFO, WARNING
+from archlint.plugin import INFO, WARNING, Trait
 from archlint.production.certainty import Guess
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.parts import Origin, SourceFile
@@ -36,7 +38,10 @@ class Doubts:
 
         Otherwise mark it as secondary if its component is named like a standby or a stage.
         """
-        reason = self._reason_for_file(place.file) or self.reason_for_component(component, address)
+        # The effective settings of a workload only come from `application-dev.yml` if it activates that profile.
+        is_in_profile = Trait.WEAKENING in finding.traits and is_properties_file(os.path.basename(place.file.name))
+        file_reason = None if is_in_profile and component else self._reason_for_file(place.file)
+        reason = file_reason or self.reason_for_component(component, address)
         if not reason:
             words = words_of(finding.component)
             return replace(finding, is_secondary=is_standby(words) or stage_in(finding.component) is not None)

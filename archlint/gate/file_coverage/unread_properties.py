@@ -41,7 +41,7 @@ def verdicts_on_unread_properties(
             continue
         old = _owner_of(folder, revision.tree)
         moved = filter(None, (_owner_of(other, revision.tree) for other in sorted(deleted_from) if old is None))
-        for wipe in new_wipes(old, new, list(moved)):
+        for wipe in new_wipes(old, new, moved):
             holder = wipe.setting.value.origin.file.name
             path = holder if holder in unread else next(path for path in unread if os.path.dirname(path) == folder)
             part = part_id(path, wipe.setting.key)

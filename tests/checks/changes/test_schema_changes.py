@@ -25,6 +25,9 @@ NESTED = '{"spring": {"jpa": {"hibernate": {"ddl-auto": "<validate|create>"}}}}'
 MEMORY = "spring.datasource.url=jdbc:h2:mem:shop\n"
 QUARKUS = "quarkus.hibernate-orm.database.generation"
 FROM_MAP = "envFrom: [{configMapRef: {name: settings}}]"
+FROM_SECRET = "envFrom: [{secretRef: {name: db}}]"
+INIT = f"initContainers: [{{name: migrate, image: 'web:1', {FROM_MAP}}}]"
+LEAVES_MEMORY = f"{KEY}=create\nspring.datasource.url=jdbc:<h2:mem:a|mysql://db.example.org/a>\n"
 MOUNT = "volumeMounts: [{name: settings, mountPath: /config}]"
 VOLUME = "volumes: [{name: settings, configMap: {name: settings}}]"
 
@@ -134,10 +137,7 @@ BLOCKED = {
     "variable": web(**{VARIABLE: "<validate|drop-and-create>"}),
     "variable from a ConfigMap": web(FROM_MAP) | config_map(VARIABLE, "<validate|create>"),
     "newly used ConfigMap": web(f"<|{FROM_MAP}>") | config_map(VARIABLE, "create"),
-    "init container": web(
-        FROM_MAP, f"initContainers: [{{name: migrate, image: 'web:1', {FROM_MAP}}}]", **{VARIABLE: "none"}
-    )
-    | config_map(VARIABLE, "<validate|create>"),
+    "init container": web(FROM_MAP, INIT, **{VARIABLE: "none"}) | config_map(VARIABLE, "<validate|create>"),
     "Compose list": compose(f"environment: ['{VARIABLE}=<validate|create>']"),
     "Compose mapping": compose("environment:", f"  {VARIABLE}: <validate|create>"),
     "env file": compose("env_file: web.env") | {"web.env": f"A=1\n<|{VARIABLE}=create>\n"},
@@ -167,8 +167,7 @@ BLOCKED = {
     | source({".properties": f"{KEY}=create\n", "-prod.properties": f"<{KEY}=none|>"}),
     "placeholder": web(MODE="<validate|create-drop>") | source({".properties": f"{KEY}=${{MODE:none}}\n"}),
     "placeholder default": web() | source({".properties": f"{KEY}=${{MODE:<none|create>}}\n"}),
-    "leaves memory": web()
-    | source({".properties": f"{KEY}=create\nspring.datasource.url=jdbc:<h2:mem:a|mysql://db.example.org/a>\n"}),
+    "leaves memory": web() | source({".properties": LEAVES_MEMORY}),
     "Quarkus": web() | source({".properties": f"%prod.{QUARKUS}=<none|drop-and-create>\n"}, "quarkus-hibernate-orm"),
     "Cassandra": web() | source({".properties": f"{MEMORY}spring.cassandra.schema-action=<none|RECREATE>\n"}),
     "mounted properties": web(MOUNT, VOLUME) | config_map("application.properties", WIPE),
@@ -176,6 +175,11 @@ BLOCKED = {
     "unmounted properties": web() | config_map("application.properties", WIPE),
     "generated properties": generated("application.properties", f"a=1\n{WIPE}"),
     "generated YAML": generated("application-prod.yml", YAML.format("<validate|create>")),
+    "active profile for developers": profile("dev") | source({"-dev.properties": WIPE}),
+    "override that only the application had": web(FROM_MAP, INIT, **{f"<{VARIABLE}|A>": "none"})
+    | config_map(VARIABLE, "create"),
+    "leaves memory beside a Secret": web(FROM_SECRET) | source({".properties": LEAVES_MEMORY}),
+    "Fly": {"fly.toml": 'app = "web"\n[env]\nSPRING_PROFILES_ACTIVE = "prod"\n'} | source({"-prod.properties": WIPE}),
     "second region": regions({".properties": WIPE}),
 }
 INCOMPLETE = {
@@ -187,9 +191,11 @@ INCOMPLETE = {
     "default profile changes": web()
     | source({".properties": "spring.profiles.active=<prod|dev>\n", "-dev.properties": f"{KEY}=create\n"}),
     "missing ConfigMap": profile("prod", FROM_MAP) | source({"-prod.properties": WIPE}),
-    "secret address": web("envFrom: [{secretRef: {name: db}}]") | source({".properties": MEMORY + WIPE}),
+    "secret address": web(FROM_SECRET) | source({".properties": MEMORY + WIPE}),
     "unknown value": web() | source({".properties": f"{KEY}=<validate|${{MODE}}>\n"}),
     "config server": web() | source({".properties": f"spring.config.import=configserver:\n{WIPE}"}),
+    "deleted variable without source": web(**{f"<{VARIABLE}|A>": "validate"}),
+    "guessed variable": web(DB_RESET="<false|true>"),
     "guessed key": web() | source({".properties": "shop.db.reset=<false|true>\n"}),
     "unmounted YAML": web() | config_map("application.yml", YAML.format("<validate|create>")),
     "other folder": web() | source({"-prod.properties": WIPE}, folder="ledger/"),
@@ -223,6 +229,10 @@ PASSED = {
     "move to a variable": web(**{f"<A|{VARIABLE}>": "create"}) | source({".properties": f"a=1\n<{KEY}=create|>\n"}),
     "move to YAML": web() | source({".properties": f"<{KEY}=create|>", ".yml": f"<|{YAML.format('create')}>"}),
     "move to JSON": web(**{f"<{VARIABLE}|SPRING_APPLICATION_JSON>": f'<create|{{"{KEY}": "create"}}>'}),
+    "safe value moves to a file": web(**{f"<{VARIABLE}|A>": "validate"})
+    | source({".properties": f"a=1\n<|{KEY}=validate>\n"}),
+    "safe value moves to a ConfigMap": web(f"<|{FROM_MAP}>", **{f"<{VARIABLE}|A>": "none"})
+    | config_map(VARIABLE, "none"),
     "renamed workload": web(name="<web|shop>", **{VARIABLE: "create"}),
     "renamed key": web(**{"QUARKUS_HIBERNATE_ORM_<DATABASE_GENERATION|SCHEMA_MANAGEMENT_STRATEGY>": "drop"}),
     "Quarkus in development": web()

@@ -42,7 +42,8 @@ def schema_settings_of(
 ) -> SchemaSettings:
     """Return the schema settings of a workload's containers.
 
-    `built_in` are the variables of the image. Without `is_loaded`, it is unknown whether anything uses the settings.
+    The main one is first. `built_in` are the variables and command of its image. Without `is_loaded`, it is unknown
+    whether anything uses the settings.
     """
     effective: list[SchemaSetting] = []
     written: list[tuple[str, Origin]] = []
@@ -55,7 +56,8 @@ def schema_settings_of(
                     written += ((name, origin) for origin in (value.origin, holder) if origin)
         if keys:
             by_profiles = _properties_by_profiles(sources, built_in, is_loaded=is_loaded)
-            effective += filter(None, (_setting(key, by_profiles, sources) for key in keys.values()))
+            settings = filter(None, (_setting(key, by_profiles, sources) for key in keys.values()))
+            effective += (replace(setting, is_of_helper=sources is not containers[0]) for setting in settings)
     if not is_loaded:
         effective = [replace(setting, is_doubtful=True) for setting in effective]
     return SchemaSettings(tuple(effective), tuple(written))
@@ -115,10 +117,14 @@ def _setting(key: str, by_profiles: Mapping[str, Properties], sources: PropertyS
     }
     # Report a known value rather than an unknown one.
     profiles, value = max((wiping or values).items(), key=lambda pair: pair[1].is_known)
-    is_doubtful = any(_is_doubtful(key, wiping[choice], by_profiles[choice], sources) for choice in wiping)
-    wipes_always = len(wiping) == len(by_profiles)
     return SchemaSetting(
-        name, by_profiles[profiles].written_key(key), value, frozenset(wiping), wipes_always, is_doubtful
+        name,
+        by_profiles[profiles].written_key(key),
+        value,
+        wiping_profiles=frozenset(wiping),
+        wipes_always=len(wiping) == len(by_profiles),
+        is_doubtful=any(_is_doubtful(key, wiping[choice], by_profiles[choice], sources) for choice in wiping),
+        may_be_in_memory=all(_is_in_memory(name, by_profiles[choice]) for choice in wiping),
     )
 
 

@@ -38,7 +38,8 @@ def record_settings(application: Application, component: Component, draft: Draft
         PropertySources(helper.origin, helper.environment, _words_of(helper))
         for helper in (*program.sidecars, *program.initialisers)
     ]
-    built_in = list(application.image_variables.values())
+    image = application.image
+    built_in = [*application.image_variables.values(), *(image.entrypoint or ()), *(image.command or ())]
     owner = _owner(address, [main, *helpers], built_in, is_loaded=True)
     settings_owners_of(draft.production).append(replace(owner, has_source=main.is_jar_known))
 
@@ -70,7 +71,7 @@ def owner_of_files(address: Address, files: Sequence[tuple[str, Text]]) -> Setti
 def _owner(
     address: Address, containers: Sequence[PropertySources], built_in: Sequence[Value], *, is_loaded: bool
 ) -> SettingsOwner:
-    """Return the owner of the settings of some containers. `built_in` are the variables of the image."""
+    """Return the owner of the settings of some containers. `built_in` are the image's own values."""
     inputs: list[str] = []
     texts: list[Text] = []
     for sources in containers:
