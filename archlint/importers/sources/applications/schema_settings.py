@@ -10,21 +10,19 @@ from msgspec.structs import replace
 from archlint.files.discovery import is_properties_file
 from archlint.importers.sources.applications.formats.properties import PropertySources, documents_in, sources_of
 from archlint.importers.sources.applications.texts import Text
+from archlint.production.identity import Address, by_name
 from archlint.production.model import Production, settings_owners_of
 from archlint.production.programs import Environment, Program, Value
 from archlint.production.schema_wipes import SettingsOwner
 lazy from archlint.importers.drafting.draft import Component, Draft
 lazy from archlint.importers.sources.applications.application import Application
 lazy from archlint.importers.sources.applications.effective_settings import schema_settings_of
-lazy from archlint.production.identity import Address
 
 
 def record_settings(application: Application, component: Component, draft: Draft) -> None:
     """Record the settings of a workload's containers. Its files are read now, but only evaluated on demand."""
     program = application.program
-    address = draft.addresses.get(component.name)
-    if address is None:
-        return
+    address = draft.addresses.get(component.name) or by_name(component.name)
     may_be_java = application.code is None or application.code.language == "java"
     # A job may use the application's image for another program, such as `psql`.
     runs_its_files = component.section == "services" or application.code is None or application.starts_its_code
