@@ -180,6 +180,7 @@ BLOCKED = {
     | config_map(VARIABLE, "create"),
     "leaves memory beside a Secret": web(FROM_SECRET) | source({".properties": LEAVES_MEMORY}),
     "Fly": {"fly.toml": 'app = "web"\n[env]\nSPRING_PROFILES_ACTIVE = "prod"\n'} | source({"-prod.properties": WIPE}),
+    "two drivers and a Secret": web(FROM_SECRET) | source({".properties": WIPE}, "h2", "postgresql"),
     "second region": regions({".properties": WIPE}),
 }
 INCOMPLETE = {
@@ -196,6 +197,7 @@ INCOMPLETE = {
     "config server": web() | source({".properties": f"spring.config.import=configserver:\n{WIPE}"}),
     "deleted variable without source": web(**{f"<{VARIABLE}|A>": "validate"}),
     "guessed variable": web(DB_RESET="<false|true>"),
+    "two drivers, no address": web() | source({".properties": WIPE}, "h2", "postgresql"),
     "guessed key": web() | source({".properties": "shop.db.reset=<false|true>\n"}),
     "unmounted YAML": web() | config_map("application.yml", YAML.format("<validate|create>")),
     "other folder": web() | source({"-prod.properties": WIPE}, folder="ledger/"),

@@ -37,6 +37,8 @@ The draft gets:
 - `timeout: none` for an HTTP client, but only if a Requests call was read, because wrappers and deadlines often hide a
   timeout.
 
+The checks of changes get each workload's effective settings that can wipe a schema. See `schema_settings.py`.
+
 A default only counts as a fact if all of the following are true. Otherwise the question about the field mentions it.
 
 - The library is in use: the command starts it, the framework sets it up, or the source constructs it.

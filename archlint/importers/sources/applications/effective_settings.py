@@ -33,6 +33,7 @@ _PROFILE = re.compile(r"[\w.-]{1,60}")
 _PROFILE_LIST = re.compile(r"[\w., -]{1,300}")
 _URL_KEY = re.compile(r"(?:datasource|jdbc|flyway|liquibase)\w{0,60}url$")
 _IN_MEMORY_URL = re.compile(r"jdbc:(?:h2:mem|hsqldb:mem|derby:memory|sqlite::memory):")
+_SERVER_DRIVERS = "JDBC driver of a server"
 _OUTRANKED_BY = {"springjpahibernateddlauto": "spring.jpa.properties.hibernate.hbm2ddl.auto"}
 """Source: `determineDdlAuto` in Spring Boot's `HibernateProperties`."""
 
@@ -124,7 +125,7 @@ def _setting(key: str, by_profiles: Mapping[str, Properties], sources: PropertyS
         wiping_profiles=frozenset(wiping),
         wipes_always=len(wiping) == len(by_profiles),
         is_doubtful=any(_is_doubtful(key, wiping[choice], by_profiles[choice], sources) for choice in wiping),
-        may_be_in_memory=all(_is_in_memory(name, by_profiles[choice]) for choice in wiping),
+        may_be_in_memory=all(_may_be_in_memory(name, by_profiles[choice], sources) for choice in wiping),
     )
 
 
@@ -148,7 +149,7 @@ def _may_wipe(key: str, value: Value) -> bool:
 
 def _is_doubtful(key: str, value: Value, properties: Properties, sources: PropertySources) -> bool:
     """Return whether a wipe is a guess, or something that wasn't read may prevent it."""
-    if not _is_documented_wipe(key, value) or _is_in_memory(normalise_key(key), properties):
+    if not _is_documented_wipe(key, value) or _may_be_in_memory(normalise_key(key), properties, sources):
         return True
     if not properties.is_from_files(key):
         return False
@@ -161,25 +162,29 @@ def _is_doubtful(key: str, value: Value, properties: Properties, sources: Proper
 
 def _keeps_no_data(name: str, properties: Properties, sources: PropertySources) -> bool:
     """Return whether the database is in memory, and no Secret or unread file may give it another address."""
-    if not _is_in_memory(name, properties):
+    if not _may_be_in_memory(name, properties, sources):
         return False
     url_keys = _url_keys(properties)
+    if not url_keys and _has_package(sources, _SERVER_DRIVERS):
+        return False
     if url_keys and not any(map(properties.is_from_files, url_keys)):
         return True
     return sources.environment.hidden == "nothing" and not properties.may_be_overridden
 
 
-def _is_in_memory(name: str, properties: Properties) -> bool:
+def _may_be_in_memory(name: str, properties: Properties, sources: PropertySources) -> bool:
     """Return whether the files show only in-memory databases for the setting with this name."""
     if "cassandra" in name:
         return False
     urls = [url for key in _url_keys(properties) if (url := properties.get(key))]
     if urls:
         return all(_IN_MEMORY_URL.match(url.text) for url in urls)
-    code = properties.sources.code
-    if code is None or code.package(word_list("JDBC driver of a server")):
-        return False
-    return code.package(word_list("embedded Java database")) is not None
+    has_secret_address = sources.environment.hidden != "nothing" and _has_package(sources, _SERVER_DRIVERS)
+    return not has_secret_address and _has_package(sources, "embedded Java database")
+
+
+def _has_package(sources: PropertySources, list_name: str) -> bool:
+    return sources.code is not None and sources.code.package(word_list(list_name)) is not None
 
 
 def _url_keys(properties: Properties) -> list[str]:
