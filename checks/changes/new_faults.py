@@ -172,7 +172,7 @@ def _edits(revisions: Revisions) -> tuple[list[Edited], list[Validated]]:
     pairs += [(old_others.pop(key, None), new) for key, new in _other_sources(revisions.after).items()]
     pairs += ((old, None) for old in old_others.values())
     edited: list[Edited] = []
-    removed = []
+    removed: list[Validated] = []
     for old, new in pairs:
         before = Validated(old, revisions.before) if old else None
         if new is None:
