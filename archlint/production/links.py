@@ -54,6 +54,9 @@ class AddressLink(Link, frozen=True):
     ports: frozenset[int]
     target: Address | None
     offered: Ports
+    is_loopback: bool = False
+    is_served_elsewhere: bool = False
+    """Whether a sidecar, the host or an entry of the hosts file may answer, although there is no `target`."""
 
 
 class MountLink(Link, frozen=True):

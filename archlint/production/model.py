@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from enum import Enum, auto
 
 from msgspec import Struct, field
 
@@ -35,6 +36,15 @@ class Impact(Struct, frozen=True):
     has_backup: bool = False
 
 
+class NameSet(Enum):
+    """Whether something that the files don't show can define a name."""
+
+    OPEN = auto()
+    CLOSED = auto()
+    UNCERTAIN = auto()
+    """It is closed, unless a guess is wrong."""
+
+
 class Reference(Struct, frozen=True):
     """A name that `user` is given: a `kind` such as `host` or `ConfigMap`. With `is_found`, the files define it."""
 
@@ -43,6 +53,19 @@ class Reference(Struct, frozen=True):
     name: str
     origin: Origin
     is_found: bool
+    holder: Address | None = None
+    """What defines the name, such as the ConfigMap of a key. None for the name of an object or a host."""
+    names: NameSet = NameSet.OPEN
+    offered: tuple[str, ...] = ()
+    """The names that the holder defines, if this one is missing."""
+    place: str = ""
+    """Tells apart the user's references of one kind, such as the paths of a route."""
+    namespace: str = ""
+    """The target's namespace, if it isn't the user's."""
+
+    @property
+    def scope(self) -> str:
+        return self.namespace or self.user.scope
 
 
 class Deletion(Struct, frozen=True):
@@ -86,6 +109,8 @@ class Production(Struct):
     aside: frozenset[str] = frozenset()
     """The paths that are assumed to be for another environment, an example or a test."""
     hosts: list[Reference] = field(default_factory=list)
+    _reference_finders: list[Callable[[], Iterable[Reference]]] = field(default_factory=list)
+    _references: list[Reference] | None = None
     planned: list[Deletion] = field(default_factory=list)
     has_plan: bool = False
     """Whether a plan lists changes. If so, an empty `planned` means that nothing is deleted."""
@@ -129,6 +154,7 @@ class Production(Struct):
         self.hidden += other.hidden
         self.conditional += other.conditional
         self.hosts += other.hosts
+        self._reference_finders += other._reference_finders
         self.unrendered += other.unrendered
         self.inputs += other.inputs
         self._tracers |= other._tracers
@@ -221,6 +247,11 @@ def tracers_of(production: Production) -> dict[Address, Callable[[], Provenance]
     This is not a member, because the members of `Production` are part of the plugin API.
     """
     return production._tracers
+
+
+def reference_finders_of(production: Production) -> list[Callable[[], Iterable[Reference]]]:
+    """Return the functions that give the references of other formats than Kubernetes. Importers add them."""
+    return production._reference_finders
 
 
 def data_directories_of(production: Production) -> list[DataDirectory]:

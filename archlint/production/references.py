@@ -1,52 +1,30 @@
-"""Finds the names by which objects refer to each other, and whether the files define them."""
+"""Finds the names by which deployed things refer to each other, and those that a change leaves dangling."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
-from archlint.production.certainty import is_certain
+from archlint.knowledge.references import fields_by_user
 from archlint.production.changes import Revisions
-from archlint.production.model import Production, Reference
-from archlint.production.objects import Object
-from archlint.production.parts import UNKNOWN_TEXT, Part
+from archlint.production.identity import Address
+from archlint.production.model import Production, Reference, reference_finders_of
+lazy from archlint.production.object_references import ObjectReferences
 
-_ROUTES = ("Ingress", "HTTPRoute", "GRPCRoute", "Route.route.openshift.io")
-_NamedTarget = tuple[str, Part, Part | None]
-"""A kind, a name, and a key in it."""
-
-
-def references_of(production: Production) -> Iterator[Reference]:
-    """Yield each reference to a host, Service, ConfigMap, Secret or claim, with whether the files define it.
-
-    A key of a ConfigMap or Secret is named `map/key`. Optional and unknown references are left out.
-    """
-    yield from production.hosts
-    objects = production.objects
-    generated_secrets = {(item.namespace, name) for item in objects for name in _secrets_made(item)}
-    # An object with a partly unknown name could match any reference to its kind.
-    kinds_with_unknown_names = {item.kind for item in objects if UNKNOWN_TEXT in item.name}
-    users = [
-        (workload.address, workload.namespace, _references_of_pod(workload.pod)) for workload in production.workloads
-    ]
-    users += [(item.address, item.namespace, _references_of_route(item)) for item in objects.of(*_ROUTES)]
-
-    for user, namespace, targets in users:
-        for kind, name_part, key_part in targets:
-            name = name_part.text()
-            if name is None or not is_certain(name_part) or kind in kinds_with_unknown_names:
-                continue
-            item = objects.find(kind, namespace, name)
-            is_found = item is not None or (kind == "Secret" and (namespace, name) in generated_secrets)
-            yield Reference(user, kind, name, name_part.origin, is_found)
-            if item is not None and key_part is not None and (key := key_part.text()) and is_certain(key_part):
-                has_key = _has_data_key(item, key)
-                yield Reference(user, kind, f"{name}/{key}", key_part.origin, has_key)
+_Target = tuple[Address | str, str, str]
+"""The holder or the scope of a name, its kind, and the name."""
 
 
-def _has_data_key(item: Object, key: str) -> bool:
-    """Return whether a ConfigMap or Secret has this key, even with a null value, or may have it."""
-    sections = (item.part[section] for section in ("data", "binaryData", "stringData"))
-    return any(section[key] or (section.is_mapping and key in section.value) for section in sections)
+def references_of(production: Production) -> list[Reference]:
+    """Return the references of all formats, each with whether the files define its name."""
+    if production._references is None:
+        references = list(production.hosts)
+        if production.objects:
+            users = [*(workload.item for workload in production.workloads), *production.objects.of(*fields_by_user())]
+            references += ObjectReferences(production).of(users)
+        for find in reference_finders_of(production):
+            references += find()
+        production._references = references
+    return production._references
 
 
 def broken_references(revisions: Revisions) -> Iterator[Reference]:
@@ -54,76 +32,62 @@ def broken_references(revisions: Revisions) -> Iterator[Reference]:
 
     A new user counts if another user in its namespace found the name before.
     """
-    old = (use for use in references_of(revisions.before) if use.is_found)
-    resolved_before = {(revisions.new_address(use.user).scope, use.kind, use.name) for use in old}
-    missing = (use for use in references_of(revisions.after) if not use.is_found)
-    return (use for use in missing if (use.user.scope, use.kind, use.name) in resolved_before)
-
-
-def redirected_references(revisions: Revisions) -> Iterator[Reference]:
-    """Yield the new references to undefined names that replace a reference to a defined name.
-
-    For example, a Deployment used the existing Secret `db`, and now uses `db-v2`, which no file defines.
-    """
-    # Hosts are left out, because a host may be anywhere.
-    head_references = [use for use in references_of(revisions.after) if use.kind != "host"]
-    if all(use.is_found for use in head_references):
+    missing = [use for use in references_of(revisions.after) if not use.is_found]
+    if not missing:
         return
-    # Both revisions' references are keyed by the user's address in the head.
-    was_defined = {}
-    for use in references_of(revisions.before):
-        was_defined[revisions.new_address(use.user), use.kind, use.name] = use.is_found
-    dropped = was_defined.keys() - {(use.user, use.kind, use.name) for use in head_references}
-    dropped_working_reference = {(user, kind) for user, kind, name in dropped if was_defined[user, kind, name]}
-    for use in head_references:
-        is_added = (use.user, use.kind, use.name) not in was_defined
-        if is_added and not use.is_found and (use.user, use.kind) in dropped_working_reference:
+    old_uses = _base_uses_named_like(missing, revisions)
+    resolved_before = {_target_in_head(old, revisions) for old in old_uses if old.is_found}
+    yield from (use for use in missing if (use.holder or use.scope, use.kind, use.name) in resolved_before)
+
+
+def new_dangling_references(revisions: Revisions) -> Iterator[Reference]:
+    """Yield the references to undefined names, except those that dangled in the base too, or only moved."""
+    head_uses = references_of(revisions.after)
+    missing = [use for use in head_uses if not use.is_found]
+    if not missing:
+        return
+    kept = {(use.user, use.kind, use.name) for use in head_uses}
+    known_targets = set()
+    known_uses = set()
+    for old in _base_uses_named_like(missing, revisions):
+        if not old.is_found:
+            known_targets.add(_target_in_head(old, revisions))
+            known_uses.add((revisions.new_address(old.user), old.kind, old.name))
+    moved = {(kind, name) for _, kind, name in known_uses - kept}
+    for use in missing:
+        # If the base already worked without a key or port, something that the files don't show supplies it.
+        is_known_member = (use.holder, use.kind, use.name) in known_targets
+        has_moved = use.holder is not None and (use.kind, use.name) in moved
+        if not is_known_member and not has_moved and (use.user, use.kind, use.name) not in known_uses:
             yield use
 
 
-def _secrets_made(item: Object) -> Iterator[str]:
-    """Yield the name of the Secret that an operator creates for an ExternalSecret, a Certificate or the like."""
-    is_custom_resource = "." in item.kind
-    if is_custom_resource and ("Secret" in item.plain_kind or item.plain_kind == "Certificate"):
-        names = (item.spec["secretName"], item.spec["target"]["name"], item.spec["destination"]["name"])
-        yield next(filter(None, (name.text() for name in names)), item.name)
+def replaced_references(use: Reference, revisions: Revisions) -> list[Reference]:
+    """Return the working references of the base that a dangling one may replace.
+
+    They have its user and kind, and the user no longer has them in that place. For example, a Deployment used the
+    existing Secret `db`, and now uses `db-v2`, which no file defines.
+    """
+    head_uses = [new for new in references_of(revisions.after) if (new.kind, new.user) == (use.kind, use.user)]
+    names = {new.name for new in head_uses}
+    names_in_place = {new.name for new in head_uses if new.place == use.place}
+    return [
+        old
+        for old in references_of(revisions.before)
+        if old.is_found
+        and old.kind == use.kind
+        and old.name not in (names_in_place if old.place == use.place else names)
+        and revisions.new_address(old.user) == use.user
+    ]
 
 
-def _references_of_pod(pod: Part) -> Iterator[_NamedTarget]:
-    """Yield the kind, name and key of each required Secret, ConfigMap and volume claim that a pod names."""
-    references = [("Secret", secret, "name") for secret in pod["imagePullSecrets"].each()]
-    for container in (*pod["containers"].each(), *pod["initContainers"].each()):
-        for source in container["envFrom"].each():
-            references += [("ConfigMap", source["configMapRef"], "name"), ("Secret", source["secretRef"], "name")]
-        for source in (variable["valueFrom"] for variable in container["env"].each()):
-            references += [("ConfigMap", source["configMapKeyRef"], "name"), ("Secret", source["secretKeyRef"], "name")]
-    for volume in pod["volumes"].each():
-        references += [("Secret", volume["secret"], "secretName")]
-        references += [("PersistentVolumeClaim", volume["persistentVolumeClaim"], "claimName")]
-        for source in (volume, *volume["projected"]["sources"].each()):
-            references += [("ConfigMap", source["configMap"], "name"), ("Secret", source["secret"], "name")]
-    for kind, reference, field in references:
-        if reference and (not reference["optional"] or reference["optional"].flag() is False):
-            yield kind, reference[field], reference["key"]
+def _base_uses_named_like(uses: Iterable[Reference], revisions: Revisions) -> list[Reference]:
+    names = {(use.kind, use.name) for use in uses}
+    return [old for old in references_of(revisions.before) if (old.kind, old.name) in names]
 
 
-def _references_of_route(item: Object) -> Iterator[_NamedTarget]:
-    """Yield the Services that an Ingress or route names, and its TLS Secrets unless they are issued automatically."""
-    annotations = item.part["metadata"]["annotations"]
-    may_be_issued = annotations.is_unknown or any(
-        "cert-manager" in key or "acme" in key for key, _ in annotations.items()
-    )
-    if not may_be_issued:
-        for tls in item.spec["tls"].each():
-            yield "Secret", tls["secretName"], None
-    yield from (("Service", backend["name"], None) for backend in backends_of(item))
-
-
-def backends_of(route: Object) -> Iterator[Part]:
-    """Yield the Services of its own namespace that an Ingress or a route leads to, each with `name` and `port`."""
-    rules = list(route.spec["rules"].each())
-    yield route.spec["defaultBackend"]["service"]
-    yield from (path["backend"]["service"] for rule in rules for path in rule["http"]["paths"].each())
-    for target in (route.spec["to"], *(target for rule in rules for target in rule["backendRefs"].each())):
-        if target["kind"].text() in (None, "Service") and not target["namespace"]:
-            yield target
+def _target_in_head(old: Reference, revisions: Revisions) -> _Target:
+    """Return what a reference of the base means in the head, after renames and moves."""
+    if old.holder is not None:
+        return revisions.new_address(old.holder), old.kind, old.name
+    return old.namespace or revisions.new_address(old.user).scope, old.kind, old.name

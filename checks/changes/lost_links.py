@@ -46,7 +46,8 @@ def link_lost(revisions: Revisions | EditedField) -> Iterator[FileFinding]:
     - In a manifest, a publisher moves to a topic with no consumers, or a topic that another team's system consumes
       loses its last publisher.
     - An address in a variable, flag or mounted file used to match a port on its target. It now points to a different
-      port, or to a local host that no file defines.
+      port, or to a local host that no file defines. If it now points to `localhost`, where no sidecar runs, the change
+      isn't checked.
     - A database, cache or broker no longer mounts any volume.
 
     A link is reported only if the files showed it working before the change.
@@ -263,7 +264,12 @@ def _lost_address_findings(before: Links, after: Links, revisions: Revisions) ->
             continue
         if new.target is not None:
             is_lost = _has_lost_port(old, new)
-        elif _is_reported_as_missing(new, revisions):
+        elif new.is_served_elsewhere or _is_reported_as_missing(new, revisions):
+            continue
+        elif new.is_loopback:
+            # The container itself may start a second process, which its files don't show.
+            if _has_left_target(old, new, after, revisions):
+                undecided.add(key_in_file(f"the server at localhost for {new.name}", new.origin))
             continue
         else:
             is_lost = _has_lost_host(old, new, after, revisions)
@@ -274,6 +280,13 @@ def _lost_address_findings(before: Links, after: Links, revisions: Revisions) ->
     yield from map(_lost_address_finding, lost.values())
     if undecided:
         raise Unknown(*sorted(undecided))
+
+
+def _has_left_target(old: AddressLink, new: AddressLink, after: Links, revisions: Revisions) -> bool:
+    """Return whether a setting led to another workload, and none of its addresses does any longer."""
+    assert old.target is not None
+    targets = {link.target for link in after.addresses if (link.user, link.name) == (new.user, new.name)}
+    return old.target != old.user and revisions.new_address(old.target) not in targets
 
 
 def _has_lost_port(old: AddressLink, new: AddressLink) -> bool:

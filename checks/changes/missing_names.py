@@ -1,18 +1,20 @@
-"""A change that removes something which another object still refers to."""
+"""A change that leaves a reference without its target."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.checks.changes.dangling import dangling_references, target_kind_and_name
 from archlint.checks.changes.ports import PortUse, broken_ports
+from archlint.checks.changes.shards import removed_shards
 from archlint.plugin import WARNING, Trait, Unknown, check, either
 from archlint.production.changes import Revisions
 from archlint.production.findings import FileFinding, key_in_file
-from archlint.production.identity import KUBERNETES, Address
+from archlint.production.identity import Address
 from archlint.production.model import Reference
 from archlint.production.naming import name_address, name_list, name_object, short_list
 from archlint.production.parts import UNKNOWN_TEXT
-from archlint.production.references import broken_references, redirected_references
+lazy from archlint.checks.changes.undefined_names import undefined_name_findings
 
 _EFFECT_BY_KIND = {"host": "Calls to that host will fail", "Service": "Requests that depend on it will fail"}
 _MAX_RELATED = 10
@@ -20,22 +22,32 @@ _MAX_RELATED = 10
 
 @check("CHG003", "used-name-removed", severity=WARNING, core=True, harm=3, when=3)
 def used_name_removed(revisions: Revisions) -> Iterator[FileFinding]:
-    """A change removes a host, Service, ConfigMap or Secret that is still in use.
+    """A change leaves a reference to a host, Service, Secret, key, volume or port dangling.
 
-    What it finds: with `--new-since`, a reference that resolved before the change and is now dangling. Either the
-    target was removed or renamed, or one side moved to another namespace. These references are checked:
+    What it finds: with `--new-since`, any new reference to a missing name that only these files can define:
+
+    - a volume of the pod, and a key of a ConfigMap or Secret that the files define
+    - the port of a Service that the files define, in an Ingress or route
+    - a container or volume of an ECS task, and a resource or parameter of a CloudFormation template
+    - a Compose network, volume, secret, config or service
+
+    An operator or a remote chart may create other names. So these are only reported if they resolved before, and the
+    change removes, renames or moves the target:
 
     - hosts in a workload's variables, arguments or configuration
-    - the Service or certificate that an Ingress uses
-    - the ConfigMaps and Secrets (including individual keys) and volume claims that a pod uses
-    - port numbers in a Service, probe or route that used to match a declared port
+    - the Service or certificate that a route uses
+    - the ConfigMaps, Secrets, volume claims and service account that a pod uses
+    - port numbers in a Service or probe that used to match a declared port
 
-    A name that was never defined in the files is not reported. The reference isn't checked if such a name replaces a
-    known one, or if the change adds configuration that archlint doesn't read.
+    It also finds a route that is redirected to an undefined Service, a Compose service that no longer shares a network
+    with a host that it calls, and one that waits for a job which always restarts.
 
-    Why it matters: each file is valid on its own, so the deploy succeeds. Calls to a missing host fail immediately.
-    With a missing ConfigMap or Secret, existing pods keep running, but the next pod fails to start, possibly days
-    later.
+    A reference that already dangled is not reported. A change isn't checked if it redirects a pod to an undefined
+    object, adds configuration that archlint doesn't read, or removes a pod that has its own volume and Service.
+
+    Why it matters: the deploy is rejected, or it succeeds although nothing works. Calls to a missing host fail
+    immediately. With a missing ConfigMap or Secret, existing pods keep running, but the next pod fails to start,
+    possibly days later.
 
     At 3 AM: you see "no such host" or 503 errors, or pods in CreateContainerConfigError. Revert the change.
 
@@ -74,14 +86,15 @@ def used_name_removed(revisions: Revisions) -> Iterator[FileFinding]:
         spec: {containers: [{name: web, image: "shop/web:1", envFrom: [{configMapRef: {name: settings}}]}]}
     """
     yield from map(_broken_port_finding, broken_ports(revisions))
-    broken = list(broken_references(revisions))
-    undecided = [use for use in redirected_references(revisions) if not _may_still_exist(use, revisions)]
-    if revisions.reads_less:  # the targets may be in files that are no longer read
-        undecided += broken
-    else:
-        yield from _missing_name_findings([use for use in broken if not _may_still_exist(use, revisions)], revisions)
-    if undecided:
-        raise Unknown(*sorted({key_in_file(f"{use.kind} {use.name}", use.origin) for use in undecided}))
+    dangling = dangling_references(revisions)
+    removed_objects = [use for use in dangling.removed if use.holder is None or use.kind == "key"]
+    yield from _missing_name_findings(removed_objects, revisions)
+    if undefined := [use for use in dangling.removed if use not in removed_objects] + dangling.undefined:
+        yield from undefined_name_findings(undefined)
+    unknown = {key_in_file(" ".join(_kind_and_full_name(use)), use.origin) for use in dangling.undecided}
+    unknown |= {key_in_file(f"the data of pod {pod}", origin) for pod, origin in removed_shards(revisions)}
+    if unknown:
+        raise Unknown(*sorted(unknown))
 
 
 def _broken_port_finding(use: PortUse) -> FileFinding:
@@ -130,38 +143,16 @@ def _group_by_target(uses: list[Reference]) -> dict[tuple[str, str, str], list[R
     """Group references by (scope, kind, name). A host name with a domain means the same in every scope."""
     grouped: dict[tuple[str, str, str], list[Reference]] = {}
     for use in uses:
-        scope = "" if use.kind == "host" and "." in use.name else use.user.scope
-        grouped.setdefault((scope, use.kind, use.name), []).append(use)
+        scope = "" if use.kind == "host" and "." in use.name else use.scope
+        grouped.setdefault((scope, *_kind_and_full_name(use)), []).append(use)
     return grouped
 
 
-def _target_kind_and_name(use: Reference) -> tuple[str, str]:
-    if use.kind == "host":
-        return "Service", use.name.partition(".")[0]
-    return use.kind, use.name.partition("/")[0]  # a key of the object may follow the slash
-
-
-def _may_still_exist(use: Reference, revisions: Revisions) -> bool:
-    """Return whether the Kubernetes object that the reference names may still exist."""
-    if use.user.format != KUBERNETES:
-        return False
-    kind, name = _target_kind_and_name(use)
-    user = revisions.after.objects.find(use.user.type, use.user.scope, use.user.name)
-    user_sets_namespace = user is not None and user.states_namespace
-    # Its file may no longer be read.
-    if any(item.name == name and revisions.is_out_of_sight(item) for item in revisions.before.objects.of(kind)):
-        return True
-    # An operator may create it for a new custom resource of the same name.
-    added = (change.after for change in revisions.objects if change.after and not change.before)
-    custom_resources = (item for item in added if "." in item.kind and item.namespace == use.user.scope)
-    if any(f"{name}-".startswith(f"{item.name}-") for item in custom_resources):
-        return True
-    # Its namespace may only seem to differ, because one of the two objects doesn't set one.
-    namesakes = (item for item in revisions.after.objects.of(kind) if item.name == name)
-    elsewhere = (item for item in namesakes if item.namespace != use.user.scope)
-    # A host name such as `db.shop` includes its namespace.
-    is_use_namespace_known = user_sets_namespace or "." in use.name
-    return any(not item.states_namespace or not is_use_namespace_known for item in elsewhere)
+def _kind_and_full_name(use: Reference) -> tuple[str, str]:
+    """Return the kind and name of a reference's target. A key is named after its holder: `settings/level`."""
+    if use.holder is not None and use.kind == "key":
+        return use.holder.type, f"{use.holder.name}/{use.name}"
+    return use.kind, use.name
 
 
 def _namespace_move_note(use: Reference, revisions: Revisions) -> str:
@@ -171,6 +162,6 @@ def _namespace_move_note(use: Reference, revisions: Revisions) -> str:
         new = change.after
         if not change.is_renamed or old is None or new is None:
             continue
-        if (old.kind, old.name) == _target_kind_and_name(use):
+        if (old.kind, old.name) == target_kind_and_name(use):
             return f", because {name_object(old)} moves from namespace '{old.namespace}' to '{new.namespace}'"
     return ""

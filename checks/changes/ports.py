@@ -1,4 +1,4 @@
-"""Port numbers that led to a container or a Service before a change, and lead nowhere after it."""
+"""Port numbers that led to a container before a change, and lead nowhere after it."""
 
 from __future__ import annotations
 
@@ -14,7 +14,6 @@ from archlint.production.identity import Address
 from archlint.production.model import Production
 from archlint.production.objects import Object
 from archlint.production.parts import Part
-from archlint.production.references import backends_of
 from archlint.production.workloads import Workload
 
 _PROBES = ("livenessProbe", "readinessProbe", "startupProbe")
@@ -53,9 +52,9 @@ def broken_ports(revisions: Revisions) -> Iterator[PortUse]:
 
 
 def _is_only_undeclared(old: PortUse, new: PortUse) -> bool:
-    """Return whether neither end moved to another port, and the target is a container that may still listen on it."""
+    """Return whether neither end moved to another port, so the container may still listen on it."""
     has_new_port = not {port.integer() for port in new.offered} <= {None, *(port.integer() for port in old.offered)}
-    return new.target.type != "Service" and new.port.text() == old.port.text() and not has_new_port
+    return new.port.text() == old.port.text() and not has_new_port
 
 
 def _is_missing(use: PortUse) -> bool:
@@ -70,8 +69,6 @@ def _port_uses(production: Production) -> Iterator[PortUse]:
         yield from _port_uses_of_probes(workload)
     for service in production.objects.of("Service"):
         yield from _port_uses_of_service(service, production)
-    for route in production.objects.of("Ingress", "HTTPRoute", "GRPCRoute"):
-        yield from _port_uses_of_route(route, production)
 
 
 def _port_uses_of_probes(workload: Workload) -> Iterator[PortUse]:
@@ -91,15 +88,6 @@ def _port_uses_of_service(service: Object, production: Production) -> Iterator[P
     offered = tuple(port for workload in workloads for port in _declared_ports(workload))
     for port in service.spec["ports"].each():
         yield PortUse(service.address, port["name"].text() or "", target_of(port), workloads[0].address, offered)
-
-
-def _port_uses_of_route(route: Object, production: Production) -> Iterator[PortUse]:
-    for backend in backends_of(route):
-        service = production.objects.find("Service", route.namespace, backend["name"].text() or "")
-        if service is not None and service.spec["type"].text() != "ExternalName":
-            port = backend["port"].first("number", "name") or backend["port"]
-            offered = tuple(item[key] for item in service.spec["ports"].each() for key in ("port", "name"))
-            yield PortUse(route.address, service.name, port, service.address, offered)
 
 
 def _declared_ports(workload: Workload) -> tuple[Part, ...]:

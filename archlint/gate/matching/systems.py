@@ -75,7 +75,7 @@ class SystemPair:
         """Return the names of the components that call a host which the change removes."""
         if self.revisions is None or self.head_draft is None:
             return []
-        users = {use.user for use in broken_references(self.revisions) if use.kind == "host"}
+        users = {use.user for use in broken_references(self.revisions) if use.kind in ("host", "peer")}
         return [name for name, address in self.head_draft.addresses.items() if address in users]
 
     @cached_property

@@ -6,10 +6,13 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 
+from msgspec.structs import replace
+
 from archlint.common.name_words import words_of_name
 from archlint.engine.live.links.settings import settings_of
 from archlint.importers.drafting import addresses
-from archlint.importers.drafting.technologies import PORTS, SCHEMES, of_image
+from archlint.importers.drafting.technologies import PORTS, SCHEMES, collects_telemetry, of_image
+from archlint.importers.drafting.telemetry import is_telemetry
 from archlint.knowledge.words import word_set
 from archlint.production.certainty import is_certain
 from archlint.production.identity import KUBERNETES
@@ -24,7 +27,7 @@ lazy from archlint.engine.live.drafted_system import DraftedSystem
 _Settings = Mapping[str, Sequence[Value]]
 
 _WEB_PORTS = {"http": 80, "ws": 80, "https": 443, "wss": 443}
-_HOST_ENDING = re.compile(r"(?i)(host_?name|host|address|addr|server|endpoint)$")
+_HOST_ENDING = re.compile(r"(?i)(host_?name|hostaddr|host|address|addr|server|endpoint)$")
 _PORT = re.compile(r"(?:.*:)?(\d{1,5})")
 _NUMBER = re.compile(r"(?<![\w.])\d{2,5}(?![\w.])")
 _ADDRESS_OF_RESOURCE = re.compile(
@@ -38,6 +41,12 @@ def address_links(draft: DraftedSystem) -> Iterator[AddressLink]:
     for user, program in draft.programs.items():
         settings = settings_of(program)
         for name, value, address in _addresses_in(settings):
+            ports = _ports_used(address, name, settings)
+            if address.host == addresses.LOCALHOST:
+                is_served = _may_listen_on_localhost(program, name, ports)
+                link = AddressLink(user, name, value.origin, address.host, ports, None, Ports(), is_loopback=True)
+                yield replace(link, is_served_elsewhere=is_served)
+                continue
             drafted = program.resolve(f"{address.host}:{address.port}") or program.resolve(address.host)
             target = draft.address_by_drafted_name(drafted or "")
             offered = ports_of_target(target)
@@ -46,8 +55,8 @@ def address_links(draft: DraftedSystem) -> Iterator[AddressLink]:
                 if target is None and service is not None:
                     target = service.address
                 offered = _ports_of_service(service, offered)
-            ports = _ports_used(address, name, settings)
-            yield AddressLink(user, name, value.origin, address.host, ports, target, offered)
+            link = AddressLink(user, name, value.origin, address.host, ports, target, offered)
+            yield replace(link, is_served_elsewhere=address.host in program.extra_hosts)
     resources = {(resource.address.scope, resource.id): resource for resource in draft.production.resources}
     for resource in draft.production.resources:
         yield from _links_of_resource(resource, resources)
@@ -57,9 +66,17 @@ def _addresses_in(settings: _Settings) -> Iterator[tuple[str, Value, addresses.A
     """Yield the name, the value and the parsed address of each network address with a known host in the settings."""
     for name, values in settings.items():
         for value in values:
-            for address in addresses.configured_addresses(name, value.text):
+            remote = addresses.configured_addresses(name, value.text)
+            for address in remote or addresses.loopback_addresses(name, value.text):
                 if UNKNOWN_TEXT not in address.host.partition(".")[0]:
                     yield name, value, address
+
+
+def _may_listen_on_localhost(program: Program, setting: str, ports: frozenset[int]) -> bool:
+    """Return whether the program, a sidecar or the host may answer at a local address in this setting."""
+    if program.shares_localhost or not ports.isdisjoint(program.ports):
+        return True
+    return any(is_telemetry(setting) or not collects_telemetry("", sidecar.image) for sidecar in program.sidecars)
 
 
 def _ports_used(address: addresses.Address, name: str, settings: _Settings) -> frozenset[int]:

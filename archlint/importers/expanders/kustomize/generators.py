@@ -26,12 +26,14 @@ def generate(build: Build, kind: str, generator: Part, options: Part, open_file:
     existing = named_like(part, build.resources) if behavior in ("merge", "replace") else None
     old_data = existing.part["data"] if existing and behavior == "merge" else generator.with_value(None)
     entries = dict(old_data.items())
-    if kind == "ConfigMap":  # a Secret's data is never read
+    if kind == "ConfigMap":
         entries.update(_data_entries(generator, open_file))
+    else:  # a Secret's values and files are never read
+        entries.update((key, value.with_value(UNKNOWN)) for key, value in _data_entries(generator, lambda _: None))
 
     lacks_env_file = "" in entries  # `_data_entries` marks a missing env file with this key
     lacks_merge_base = behavior == "merge" and existing is None
-    may_have_more_keys = kind == "Secret" or lacks_env_file or is_open(old_data) or lacks_merge_base
+    may_have_more_keys = lacks_env_file or is_open(old_data) or lacks_merge_base
     data = with_entries(generator, entries.items(), is_open=may_have_more_keys)
     part = with_entry(existing.part if existing else part, "data", data)
     for key in ("labels", "annotations"):

@@ -9,6 +9,7 @@ from archlint.importers.drafting.lone_copies import state_lone_copies
 from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.resource_kinds import KINDS, NETWORK_KINDS, is_worth_a_note
 from archlint.importers.drafting.resources import Cloud, Resource
+from archlint.importers.drafting.task_definitions import TASK_DEFINITION
 from archlint.importers.drafting.verdicts import state_alarms
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.cloud import (
@@ -37,7 +38,9 @@ from archlint.importers.sources.cloud.omissions import note_missing_edges
 from archlint.importers.sources.cloud.programs import programs_of
 from archlint.importers.sources.cloud.topics import is_topic, state_queue_delivery, topic_of
 from archlint.production.identity import NOWHERE
+from archlint.production.model import reference_finders_of
 from archlint.production.verdicts.alarms import AlarmVerdicts
+lazy from archlint.importers.sources.cloud.task_references import references_in
 
 _MODULES = (aws_compute, aws_stores, aws_messaging, aws_events, aws_entries, google, azure)
 
@@ -89,6 +92,8 @@ def draft_resources(cloud: Cloud, draft: Draft, searched: list[Repository], furt
         draft.production.programs.append(program)
         if component := draft.find(program.component):
             state_lone_copies(component, program)
+    if any(cloud.of(TASK_DEFINITION)):
+        reference_finders_of(draft.production).append(lambda: references_in(cloud))
     _note_unknown_types(cloud, draft)
     note_missing_edges(cloud, draft)
 

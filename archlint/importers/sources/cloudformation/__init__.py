@@ -29,11 +29,12 @@ from archlint.importers.sources.cloudformation.template import Template, is_temp
 from archlint.production.certainty import Guess
 from archlint.production.identity import CLOUDFORMATION, Address
 from archlint.production.inputs import Inputs
-from archlint.production.model import tracers_of
+from archlint.production.model import Reference, reference_finders_of, tracers_of
 from archlint.production.parts import Fields, Part, SourceFile
 from archlint.production.values import Value
 lazy from archlint.importers.sources.cloudformation.parameters import production_templates
 lazy from archlint.importers.sources.cloudformation.provenance import provenance_of
+lazy from archlint.importers.sources.cloudformation.references import references_in
 lazy from archlint.importers.sources.cloudformation.templates import templates_of
 lazy from archlint.importers.sources.cloudformation.unexpanded import skip_unexpanded_parts
 
@@ -76,6 +77,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
                 resource.address = address
                 # Tracing the inputs of the resource's unknown settings is deferred until they are needed.
                 tracers_of(draft.production)[address] = partial(provenance_of, part, template)
+        reference_finders_of(draft.production).append(partial(_references_of, template, path, non_production))
         if variables := template.part.at("Globals", "Function", "Environment"):  # `with_globals` drops these
             shared = Address(CLOUDFORMATION, path, "Environment", "Globals", modules=template.stacks)
             draft.production.inputs.append(Inputs(shared, template.resolved(variables), variables.origin))
@@ -91,6 +93,11 @@ def draft_from(sources: Sources, draft: Draft) -> None:
 def _address_of(template: Template, path: str, name: str) -> Address:
     type = template.part["Resources"][name]["Type"].text() or ""
     return Address(CLOUDFORMATION, path, sam.DEPLOYED_AS.get(type, type), name, modules=template.stacks)
+
+
+def _references_of(template: Template, path: str, non_production: list[str]) -> Iterator[Reference]:
+    names = (name for name, _ in template.resources() if name not in non_production)
+    return references_in(template, path, {name: _address_of(template, path, name) for name in names})
 
 
 def _resources_of_other_environments(template: Template, sources: Sources) -> list[str]:

@@ -87,7 +87,7 @@ def _skip_generator(part: Part, template: Template, sources: Sources) -> None:
 
 def _skip_macro_attributes(template: Template, sources: Sources) -> None:
     """Record the resource attributes that only a custom macro in `Transform` understands, such as `Count`."""
-    macros = _custom_macros(template)
+    macros = custom_macros(template)
     if macros:
         for name, resource in template.resources():
             type = resource["Type"].text() or ""
@@ -106,7 +106,7 @@ def _skip_macro_attributes(template: Template, sources: Sources) -> None:
                 sources.skip(gap, note_at=attribute.origin if is_component else None)
 
 
-def _custom_macros(template: Template) -> list[Part]:
+def custom_macros(template: Template) -> list[Part]:
     """Return the entries of `Transform` that AWS doesn't provide."""
     transform = template.part["Transform"]
     macros = transform.each() if transform.is_list else [transform]

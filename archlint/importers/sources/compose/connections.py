@@ -21,7 +21,7 @@ from archlint.importers.sources.compose.interpolation import UNKNOWN, Text
 from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.mounts import addresses_in_mounts
 from archlint.importers.sources.compose.service import Service
-from archlint.production.parts import Origin
+from archlint.production.parts import UNKNOWN_TEXT, Origin
 
 _ADDRESS_WORDS = frozenset(
     {
@@ -45,8 +45,10 @@ class ServiceConnection(Struct, frozen=True):
 class HostDirectory:
     """The host names under which the services of a project reach each other."""
 
-    def __init__(self, services: Mapping[str, Service], configs: Layers) -> None:
+    def __init__(self, services: Mapping[str, Service], configs: Layers, networks: Layers) -> None:
         self._services = services
+        self._declared_networks = networks
+        self._network_owners = set(map(_network_owner, services.values()))
         self.configs = configs
         self._names: dict[str, dict[str, None]] = {}
         for key, service in services.items():
@@ -86,14 +88,53 @@ class HostDirectory:
         """Return whether two services have a network in common; True if that is not known."""
         return _may_overlap(self._networks_of(service), self._networks_of(other))
 
+    def can_reach(self, service: Service, other: Service) -> bool:
+        """Return whether a service can connect to another by its name; True if that is not known."""
+        client = self._network_holder(service)
+        server = self._network_holder(other)
+        mapped_names = set(extra_hosts(client))
+        if client.spec["network_mode"].known() == "bridge":  # only links have names on Docker's default network
+            mapped_names.update(key for key, _, _ in _links(client))
+        if client is server or not mapped_names.isdisjoint((other.key, *_host_aliases(other))):
+            return True
+        return _may_overlap(self._named_networks(client), self._named_networks(server))
+
+    def shares_localhost(self, service: Service) -> bool:
+        """Return whether a service may run in the network namespace of the host or of another container."""
+        return bool(service.spec["network_mode"]) or service.key in self._network_owners
+
+    def _named_networks(self, service: Service) -> set[str] | None:
+        """Return Docker's names of the networks in which a service can be found by name; None if unknown."""
+        mode = service.spec["network_mode"]
+        if mode:
+            return set() if mode.known() in ("host", "bridge", "none") else None
+        names = set()
+        for key in service.networks or ():
+            name = self._declared_networks[key]["name"].last  # two entries may name the same network
+            names.add(key if name is None else name.text() or UNKNOWN_TEXT)
+        return None if any("$" in name or UNKNOWN_TEXT in name for name in names) else names
+
     def _networks_of(self, service: Service) -> set[str] | None:
         """Return the names of a service's networks, following `network_mode: service:...`; None if unknown."""
+        networks = self._network_holder(service).networks
+        return None if networks is None else set(networks)
+
+    def _network_holder(self, service: Service) -> Service:
+        """Return the service whose network namespace this one runs in, which is usually itself."""
         seen = set()
         while (owner := _network_owner(service)) is not None and owner in self._services and owner not in seen:
             seen.add(owner)
             service = self._services[owner]
-        networks = service.networks
-        return None if networks is None else set(networks)
+        return service
+
+
+def extra_hosts(service: Service) -> tuple[str, ...]:
+    """Return the host names that `extra_hosts` and `external_links` point outside the project."""
+    hosts = service.spec["extra_hosts"]
+    names = [name for name, _ in hosts.items()]
+    names += (re.split("[:=]", item.text() or "")[0] for item in hosts.each())
+    names += ((item.text() or "").rpartition(":")[2] for item in service.spec["external_links"].each())
+    return tuple(names)
 
 
 def _may_overlap(first: set[str] | None, second: set[str] | None) -> bool:

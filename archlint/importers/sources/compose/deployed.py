@@ -12,7 +12,7 @@ from archlint.importers.drafting.addresses import configured_addresses
 from archlint.importers.drafting.data_paths import is_data_path
 from archlint.importers.drafting.resources import Cloud
 from archlint.importers.reading.expanded import placed
-from archlint.importers.sources.compose.connections import HostDirectory
+from archlint.importers.sources.compose.connections import HostDirectory, extra_hosts
 from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.mounts import mounted_dump_scripts, mounted_files
 from archlint.importers.sources.compose.project import Project
@@ -21,10 +21,11 @@ from archlint.importers.sources.compose.volumes import Volume, volume_of
 from archlint.knowledge.words import word_set
 from archlint.production.identity import COMPOSE, PROJECT_NAME, Address
 from archlint.production.inputs import Inputs
-from archlint.production.model import Production, Reference
+from archlint.production.model import Production, Reference, reference_finders_of
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin, Part, PartlyKnown, gaps_of
 from archlint.production.resources import ComposeService, Resource
 from archlint.production.values import Value
+lazy from archlint.importers.sources.compose.references import references_in
 
 _SETTINGS = (
     "image",
@@ -73,7 +74,10 @@ def deployed(
         production.hosts += (
             Reference(address, "host", host, origin, directory.resolves(host, service))
             for host, origin in _hosts(service)
+            if host not in extra_hosts(service)
         )
+    finders = reference_finders_of(production)
+    finders.append(lambda: references_in(project, scope, services, directory, in_swarm=in_swarm))
     return production
 
 

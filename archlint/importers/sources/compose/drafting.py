@@ -24,6 +24,7 @@ from archlint.importers.sources.compose.connections import (
     HostDirectory,
     ServiceConnection,
     address_hints,
+    extra_hosts,
     hint_for,
     is_about_telemetry,
     reaches_of,
@@ -46,7 +47,7 @@ from archlint.importers.sources.compose.programs import program_of
 from archlint.importers.sources.compose.project import Project
 from archlint.importers.sources.compose.proxies import labels_behind_proxy, proxy_label_origin, proxy_routes
 from archlint.importers.sources.compose.recognition import HOLDS_DATA, Kind, kind_of
-from archlint.importers.sources.compose.service import Service
+from archlint.importers.sources.compose.service import COMPLETED, Service
 from archlint.production.identity import COMPOSE, Address
 from archlint.production.model import data_directories_of
 from archlint.production.parts import Origin
@@ -55,7 +56,6 @@ from archlint.production.programs import Program
 HOST = "compose-host"
 _MAX_NAMES = 6
 _COUNTS = (INSTANCES, f"{INSTANCES}.min")
-_COMPLETED = "service_completed_successfully"
 
 
 class _Connections(Struct):
@@ -93,7 +93,7 @@ class ComposeDrafter:
         self._services = {key: service for key, service in self._services.items() if self._is_described(service)}
 
         kinds = self._recognise_kinds()
-        directory = HostDirectory(self._services, self._project.section("configs"))
+        directory = HostDirectory(self._services, self._project.section("configs"), self._project.section("networks"))
         connections = {key: list(reaches_of(service, directory)) for key, service in self._services.items()}
         for proxy, connection in proxy_routes(self._services):
             connections[proxy].append(connection)
@@ -122,7 +122,7 @@ class ComposeDrafter:
             name
             for service in self._services.values()
             for name, dependency in service.dependencies.items()
-            if dependency["condition"].known() == _COMPLETED
+            if dependency["condition"].known() == COMPLETED
         }
         return {key: kind_of(service, key in run_to_completion) for key, service in self._services.items()}
 
@@ -164,7 +164,12 @@ class ComposeDrafter:
             return next((self._names[other] for other in directory.find(host, service)), None)
 
         program = program_of(service, self._names[key], directory.configs, resolve)
-        return replace(program, labelled=labels_behind_proxy(service, self._services))
+        return replace(
+            program,
+            labelled=labels_behind_proxy(service, self._services),
+            shares_localhost=directory.shares_localhost(service),
+            extra_hosts=extra_hosts(service),
+        )
 
     def _is_deployed_otherwise(self, name: str) -> bool:
         """Return whether another source, nearer to production, has set this service's instance count.
@@ -423,7 +428,7 @@ class ComposeDrafter:
             return
 
         kind = self._kinds[name]
-        runs_to_completion = dependency["condition"].known() == _COMPLETED or kind.section == "jobs"
+        runs_to_completion = dependency["condition"].known() == COMPLETED or kind.section == "jobs"
         if name not in connected and not runs_to_completion:
             self._infer_connection(component, name, origin, connections)
         if component.section == "clients":

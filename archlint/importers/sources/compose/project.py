@@ -83,6 +83,9 @@ class Project:
         self._knows_profiles = False
         self._unread_includes: list[Part] = []
         self.in_swarm = False
+        self.has_all_files = False
+        """Whether every layer and every included file was read."""
+        self._skipped_includes = 0
 
     def add(self, stack: Stack) -> None:
         """Read the files of a stack, each over the ones before it. The first file's folder is the project's folder."""
@@ -100,6 +103,7 @@ class Project:
         try:
             for file in stack.layers:
                 self._add_file(file, folder, variables, including=())
+            self.has_all_files = not self._skipped_includes
         finally:
             for item in self._unread_includes:
                 self._skip_include(item)
@@ -191,6 +195,7 @@ class Project:
             text = self.scope.text(part)
             if text is None:
                 continue
+            self._skipped_includes += 1  # until it has been added
             path = text.known
             if path is None or "://" in path or path.startswith("git@"):
                 self._unread_includes.append(item)
@@ -210,6 +215,7 @@ class Project:
                 folder, variables = self._include_context(item, included, file, variables)
             try:
                 self._add_file(included, folder, variables, including)
+                self._skipped_includes -= 1
             except SourceError as error:
                 report(self._draft, error)
 

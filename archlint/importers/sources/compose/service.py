@@ -33,6 +33,7 @@ _TASK_WORDS = frozenset({"migrate", "migrations", "upgrade", "seed", "generate",
 _KEEPS_RUNNING_WORDS = frozenset(
     {"and", "then", "with", "start", "serve", "server", "runserver", "watch", "loop", "entrypoint"}
 )
+COMPLETED = "service_completed_successfully"
 _ALWAYS_RESTART = ("always", "unless-stopped")
 
 

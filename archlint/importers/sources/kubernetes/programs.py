@@ -59,6 +59,8 @@ def program_of(workload: Workload, objects: Objects, directory: Directory) -> Pr
         has_stop_hook=has_stop_hook(workload),
         is_probed_from_start=_is_probed_from_start(main),
         sidecars=tuple(_sidecars(workload, objects)),
+        shares_localhost=workload.pod["hostNetwork"].flag() is True,
+        extra_hosts=tuple(_host_aliases(workload)),
         image_expression=_image_expression(main),
     )
 
@@ -103,6 +105,11 @@ def program_of_helper(container: Part, workload: Workload, objects: Objects) -> 
         command=_command_words(container["args"], {}),
         environment=environment_of(container, workload.namespace, objects),
     )
+
+
+def _host_aliases(workload: Workload) -> Iterator[str]:
+    for alias in workload.pod["hostAliases"].each():
+        yield from filter(None, (name.text() for name in alias["hostnames"].each()))
 
 
 def _ports(workload: Workload) -> Iterator[int]:
