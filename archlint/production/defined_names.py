@@ -13,6 +13,7 @@ from archlint.production.objects import Object
 from archlint.production.parts import UNKNOWN_TEXT, Part
 
 _PLAIN_NAME = re.compile(r"[\w.-]{1,253}")
+_PRINTS_ENTRIES = re.compile(r"\{\{[^{}]{0,200}\b(?:range|toYaml|tpl|AsSecrets)\b")
 _DATA_SECTIONS = ("data", "binaryData", "stringData")
 _VALIDATED_BEFORE_WEBHOOKS = ("Deployment", "DaemonSet", "ReplicaSet", "ReplicationController", "Job", "CronJob")
 """The API server checks the mounts in the templates of these kinds before a webhook can add a volume to a pod."""
@@ -68,6 +69,15 @@ def keys_of(sources: Sequence[Object]) -> DefinedNames | None:
             return None
         keys += source_keys
     return DefinedNames(tuple(keys), may_grow=any(map(_is_filled_elsewhere, sources)))
+
+
+def may_get_key_from_pipeline(source: Object, key: str) -> bool:
+    """Return whether a Secret's template would print this key for values that only the pipeline has."""
+    if source.kind != "Secret":
+        return False
+    template, _, _ = source.file.text[source.part["kind"].origin.start :].partition("\n---")
+    _, _, data = template.replace("\nstringData:", "\ndata:").partition("\ndata:")
+    return "{{" in data and (f" {key}:" in data or _PRINTS_ENTRIES.search(data) is not None)
 
 
 def secret_made_by(item: Object) -> str | None:

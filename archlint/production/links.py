@@ -54,6 +54,9 @@ class AddressLink(Link, frozen=True):
     ports: frozenset[int]
     target: Address | None
     offered: Ports
+    written_port: int | None = None
+    is_of_helper: bool = False
+    """Whether the setting is that of a sidecar or an init container."""
     is_loopback: bool = False
     is_served_elsewhere: bool = False
     """Whether a sidecar, the host or an entry of the hosts file may answer, although there is no `target`."""

@@ -13,7 +13,7 @@ from archlint.production.certainty import GUESS, Guess, is_certain
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.model import NameSet, Production, Reference
 from archlint.production.objects import Object
-from archlint.production.parts import UNKNOWN_TEXT, Fields, Items, Part
+from archlint.production.parts import UNKNOWN_TEXT, Fields, Items, Part, gaps_of
 from archlint.production.workloads import SERVING, WORKING
 
 _POD_TEMPLATES = {**SERVING, **WORKING}
@@ -67,39 +67,52 @@ class ObjectReferences:
         """Yield the references in one mapping: to an object, and then to names inside that object."""
         holder = None
         for field in fields:
-            names = [name for keys in field.names for name, _ in _parts_at(mapping, keys)]
-            for name in names:
-                text = name.text()
-                if text is None or UNKNOWN_TEXT in text:
-                    continue
-                use = Reference(user.address, field.target, text, name.origin, is_found=False, place=place)
+            for name in (name for keys in field.names for name, _ in _parts_at(mapping, keys)):
+                use = Reference(user.address, field.target, name.text() or "", name.origin, is_found=False, place=place)
                 if field.is_closed:
                     yield from self._to_member(user, use, holder if field.scope == "object" else user.address)
-                elif use.kind not in self._kinds_with_unknown_names and _names_an_object(user.item, mapping, use):
+                elif use.name and _names_an_object(user.item, mapping, use):
                     namespace = mapping["namespace"].text() or user.item.namespace
-                    is_found = (use.kind, namespace, text) in self._definitions
-                    holder = Address(KUBERNETES, namespace, use.kind, text) if is_found else None
-                    other_namespace = "" if namespace == user.item.namespace else namespace
-                    yield replace(use, is_found=is_found, namespace=other_namespace)
+                    holder = self._find(use.kind, namespace, name)
+                    if is_certain(name) and use.kind not in self._kinds_with_unknown_names:
+                        other_namespace = "" if namespace == user.item.namespace else namespace
+                        yield replace(use, is_found=holder is not None, namespace=other_namespace)
+
+    def _find(self, kind: str, namespace: str, name: Part) -> Address | None:
+        """Return the address of the object with this name, or None. Unknown pieces must come from the same values."""
+        text = name.text() or ""
+        sources = self._definitions.get((kind, namespace, text))
+        if sources is None:
+            return None
+        is_same = is_certain(name) or gaps_of(name.value) == gaps_of(sources[0].part["metadata"]["name"].value)
+        return Address(KUBERNETES, namespace, kind, text) if is_same and text != UNKNOWN_TEXT else None
 
     def _to_member(self, user: _User, use: Reference, holder: Address | None) -> Iterator[Reference]:
         """Yield the reference to a volume, key or port of `holder`, if the names that it defines are known."""
         if holder is None or not defined_names.is_plain_name(use.name):
             return
-        if use.kind == "volume":
-            sources = [user.item]
-            defined = defined_names.volumes_of(user.item, user.spec)
-        else:
+        sources = [user.item]
+        if holder != user.address:
             sources = self._definitions[holder.type, holder.scope, holder.name]
             sources = [item for item in sources if not item.target.is_apart_from(user.item.target)] or sources
-            defined = defined_names.keys_of(sources) if use.kind == "key" else defined_names.ports_of(sources)
+        drafted = [item for item in sources if self._production.objects.find(*item.name_of_all) is item] or sources
+        defined = _names_defined_by(drafted, use.kind, user)
         if defined is None:
             return
         if use.name in defined.names:
             yield replace(use, is_found=True, holder=holder)
             return
-        names = NameSet.OPEN if defined.may_grow else _set_of_missing_name(use, user.item, sources)
+        # Another file with the same object may be a patch, or the version that is deployed.
+        in_any = _names_defined_by(sources, use.kind, user)
+        may_exist = in_any is None or in_any.may_grow or use.name in in_any.names
+        names = NameSet.OPEN if may_exist else _set_of_missing_name(use, user.item, sources)
         yield replace(use, holder=holder, names=names, offered=defined.names)
+
+
+def _names_defined_by(sources: Sequence[Object], kind: str, user: _User) -> defined_names.DefinedNames | None:
+    if kind == "volume":
+        return defined_names.volumes_of(user.item, user.spec)
+    return defined_names.keys_of(sources) if kind == "key" else defined_names.ports_of(sources)
 
 
 def _parts_at(start: Part, path: Keys) -> list[tuple[Part, str]]:
@@ -152,6 +165,8 @@ def _set_of_missing_name(use: Reference, user: Object, sources: Sequence[Object]
         # ingress-nginx also accepts a `targetPort`: `serviceEndpoints` in its internal/ingress/controller.
         controller = (user.spec["ingressClassName"] or user.annotation("kubernetes.io/ingress.class")).text()
         return NameSet.OPEN if "nginx" in (controller or "") else NameSet.UNCERTAIN
+    if any(defined_names.may_get_key_from_pipeline(source, use.name) for source in sources):
+        return NameSet.UNCERTAIN
     return NameSet.UNCERTAIN if guesses else NameSet.CLOSED
 
 

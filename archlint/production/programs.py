@@ -114,6 +114,7 @@ class Program(Struct, frozen=True):
     `ports` are those that its container declares. `volumes` are the folders that outlive it, or None if not known.
     `awaits_probe_of_image`: a rolling update waits only for a `HEALTHCHECK` of the image.
     `sidecars` are the programs of the other containers in its pod or task.
+    `helpers` returns those of all its other containers, including the ones that end before it starts.
     `shares_localhost`: it runs in the network namespace of its host, or of another service.
     `extra_hosts` are the names that its hosts file points elsewhere.
     `image_expression` tells images apart whose names or tags are unknown.
@@ -141,6 +142,7 @@ class Program(Struct, frozen=True):
     is_probed_from_start: bool = False
     awaits_probe_of_image: bool = False
     sidecars: tuple[Program, ...] = ()
+    helpers: Callable[[], Sequence[Program]] = tuple
     shares_localhost: bool = False
     extra_hosts: tuple[str, ...] = ()
     image_expression: ImageExpression = field(default_factory=ImageExpression)

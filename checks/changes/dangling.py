@@ -8,7 +8,7 @@ from msgspec import Struct, field
 
 from archlint.production.changes import Revisions
 from archlint.production.identity import KUBERNETES
-from archlint.production.model import NameSet, Reference, deployers_of
+from archlint.production.model import NameSet, Reference
 from archlint.production.objects import Object
 from archlint.production.references import (
     broken_references,
@@ -86,7 +86,7 @@ def _may_be_managed_elsewhere(use: Reference, revisions: Revisions) -> bool:
     """Return whether a reference that the change breaks may be harmless, for a reason that the files don't show."""
     if use.kind == "ServiceAccount":  # tools that grant cloud roles often take over the account
         return not _adds_object_like(use, revisions)
-    return use.names is NameSet.UNCERTAIN and use.kind != "port"
+    return use.names is NameSet.UNCERTAIN and use.user.format != KUBERNETES
 
 
 def _adds_object_like(use: Reference, revisions: Revisions) -> bool:
@@ -108,21 +108,21 @@ def _may_be_partly_read(use: Reference, revisions: Revisions) -> bool:
     holder = use.holder
     if holder is None or holder == use.user:
         return False
-    if not holder.type:
-        # One such name would stop a whole project or template. If the base had one, a deploy tool may declare them.
+    # One missing name would stop a whole project or template, so a deploy tool may declare them. A Secret may be
+    # completed outside the repository. The base shows that either happens if it lacked such a name too.
+    if holder.type in ("", "Secret"):
         old_uses = (old for old in references_of(revisions.before) if not old.is_found and old.kind == use.kind)
-        return any(old.holder and revisions.new_address(old.holder) == holder for old in old_uses)
+        if any(old.holder and revisions.new_address(old.holder) == holder for old in old_uses):
+            return True
     item = revisions.after.objects.find(holder.type, holder.scope, holder.name)
     return item is not None and _may_have_unread_patch(item, revisions)
 
 
 def _may_have_unread_patch(item: Object, revisions: Revisions) -> bool:
-    """Return whether an object is built from a kustomization that has an unread file or plugin."""
-    production = revisions.after
-    folders = {posixpath.dirname(root) for root in item.target.roots if root != item.file.name}
-    # A file with an object of its own counts as unread for its remote chart or unknown kind.
-    with_objects = {other.file.name for other in (*production.objects, *deployers_of(production))}
-    return any(posixpath.dirname(path) in folders for path in production.unread - with_objects)
+    """Return whether an object is built by a kustomization that has an unread component or plugin."""
+    folders = {*item.target.roots, posixpath.dirname(item.file.name) or "."}
+    unread = map(posixpath.split, revisions.after.unread)
+    return any(name.lower().startswith("kustomization") and (folder or ".") in folders for folder, name in unread)
 
 
 def _may_still_exist(use: Reference, revisions: Revisions) -> bool:

@@ -259,16 +259,18 @@ def _lost_address_findings(before: Links, after: Links, revisions: Revisions) ->
     """
     lost: dict[tuple[str, frozenset[int]], list[AddressLink]] = {}
     undecided = set()
-    for old, new in paired(before.addresses, after.addresses, revisions):
+    for old, new in _paired_addresses(before, after, revisions):
         if old.target is None:
             continue
         if new.target is not None:
             is_lost = _has_lost_port(old, new)
         elif new.is_served_elsewhere or _is_reported_as_missing(new, revisions):
             continue
+        elif _was_undefined(new, old.user, before):
+            continue  # the setting's addresses only changed their order
         elif new.is_loopback:
             # The container itself may start a second process, which its files don't show.
-            if _has_left_target(old, new, after, revisions):
+            if old.target != old.user:
                 undecided.add(key_in_file(f"the server at localhost for {new.name}", new.origin))
             continue
         else:
@@ -282,11 +284,18 @@ def _lost_address_findings(before: Links, after: Links, revisions: Revisions) ->
         raise Unknown(*sorted(undecided))
 
 
-def _has_left_target(old: AddressLink, new: AddressLink, after: Links, revisions: Revisions) -> bool:
-    """Return whether a setting led to another workload, and none of its addresses does any longer."""
-    assert old.target is not None
-    targets = {link.target for link in after.addresses if (link.user, link.name) == (new.user, new.name)}
-    return old.target != old.user and revisions.new_address(old.target) not in targets
+def _paired_addresses(before: Links, after: Links, revisions: Revisions) -> Iterator[tuple[AddressLink, AddressLink]]:
+    # Helper containers often repeat the settings of the main one, and come and go on their own.
+    for is_of_helper in (False, True):
+        old = [link for link in before.addresses if link.is_of_helper == is_of_helper]
+        new = [link for link in after.addresses if link.is_of_helper == is_of_helper]
+        yield from paired(old, new, revisions)
+
+
+def _was_undefined(new: AddressLink, old_user: Address, before: Links) -> bool:
+    """Return whether the same setting already named this undefined host in the base."""
+    setting = (old_user, new.name, new.host)
+    return any(link.target is None and (link.user, link.name, link.host) == setting for link in before.addresses)
 
 
 def _has_lost_port(old: AddressLink, new: AddressLink) -> bool:

@@ -61,7 +61,7 @@ def _describe(use: Reference) -> tuple[str, str, Remedy]:
     return (
         f"'{user}' uses the undefined {use.kind} '{name}'",
         f"{name_address(use.user)} uses the {use.kind} '{name}', but {_missing_definition(use)}, so {effect}",
-        either(f"Correct the name '{name}'", f"Define the {use.kind}"),
+        either("Use a name that is defined", f"Define the {use.kind} '{name}'"),
     )
 
 

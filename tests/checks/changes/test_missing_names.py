@@ -105,6 +105,16 @@ def template(text: str) -> dict[str, str]:
     return {"template.yaml": text}
 
 
+def chart(secret_data: str) -> dict[str, str]:
+    secret = item("Secret", "settings", f"data:\n  a: {{{{ .Values.a | b64enc }}}}\n{secret_data}")
+    return {
+        "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+        "chart/values.yaml": "a: one\nb: ''\nmore: {}\n",
+        "chart/templates/secret.yaml": secret,
+        "chart/templates/web.yaml": reader("<a|b>", "secret"),
+    }
+
+
 def address(value: str, **options: str) -> dict[str, str]:
     web = workload("web", container=f"env: [{{name: DATABASE_URL, value: 'postgres://{value}/a'}}]", **options)
     return cluster(web, workload("db", "postgres:17"), service("db", "5432"))
@@ -141,6 +151,7 @@ BLOCKED = {
     "generated secret key": generated(
         "secretGenerator: [{name: settings, literals: [a=1]}]", reader("<a|b>", "secret")
     ),
+    "key of a chart's Secret": chart(""),
     "port of a new Ingress": added(WEB, ingress("name: web, port: {number: 81}")),
     "port name": cluster(WEB, ingress("name: web, port: {name: <http|web>}")),
     "target port after the declared one": cluster(WEB, ingress("name: web, port: {number: <80|8080>}")),
@@ -186,6 +197,8 @@ UNCHECKED = {
         reader("<a|b>"),
         "components: ['https://git.example.org/shop/extras']",
     ),
+    "key that a pipeline may switch on": chart("{{- if .Values.b }}\n  b: {{ .Values.b | b64enc }}\n{{- end }}"),
+    "keys that a pipeline may pass": chart("{{- range $k, $v := .Values.more }}\n  {{ $k }}: {{ $v }}\n{{- end }}"),
     "localhost": address("<db|localhost>:5432"),
     "loopback address": compose("environment: {PGHOST: <db|127.0.0.1>}"),
     "shard": cluster(workload("web", count="<4|3>") + CLAIMS, shard(2), f"<{shard(3)}|>"),
@@ -213,9 +226,6 @@ PASSED = {
     ),
     "route to an outside Service": cluster(
         WEB, ingress("name: web").replace("paths: [", "paths: [<|{path: /x, backend: {service: {name: x}}}, >")
-    ),
-    "target port for ingress-nginx": added(
-        WEB, ingress("name: web, port: {number: 8080}", spec="ingressClassName: nginx")
     ),
     "Traefik's own service": added(WEB, traefik("name: api@internal, kind: TraefikService")),
     "Compose paths and variables": compose("<|volumes: ['./a:/a', /b, '${C:-c}:/c'], volumes_from: ['container:x']>"),
@@ -256,6 +266,27 @@ def test_a_name_that_resolves_or_may_resolve_passes(gate, case):
     change(PASSED[case])
     assert not {"CHG003", "CHG009"} & {finding["code"] for finding in gate(*FILES)}
     assert not not_judged(gate.report)
+
+
+def test_ingress_nginx_accepts_a_target_port(gate):
+    change(added(WEB, ingress("name: web, port: {number: 8080}", spec="ingressClassName: nginx")))
+    assert not gate(*FILES)
+
+
+@pytest.mark.parametrize(
+    ("generator", "ignored", "expected"),
+    [("configMapGenerator", "", ["CHG090"]), ("configMapGenerator", "*.conf", []), ("secretGenerator", "", [])],
+)
+def test_a_generator_needs_its_file_unless_a_pipeline_may_write_it(gate, generator, ignored, expected):
+    change(generated(f"<|{generator}: [{{name: a, files: [a.conf]}}]>", WEB) | {".gitignore": ignored})
+    assert [finding["code"] for finding in gate(*FILES)] == expected
+
+
+@pytest.mark.parametrize(("host", "expected"), [("<db|bd>", ["CHG009"]), ("<db|db.example.net>", [])])
+def test_the_host_of_an_init_container_counts(gate, host, expected):
+    migration = f"{{name: m, image: 'shop/app:1', env: [{{name: DATABASE_URL, value: 'postgres://{host}/a'}}]}}"
+    change(address("db", pod=f"initContainers: [{migration}]"))
+    assert [finding["code"] for finding in gate(*FILES)] == expected
 
 
 @pytest.mark.parametrize("variable", ["PGHOST", "PGHOSTADDR", "MYSQLHOST", "REDISHOST", "DBHOSTNAME", "PGHOST_READ"])

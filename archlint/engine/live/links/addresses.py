@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cache
 
 from msgspec.structs import replace
@@ -15,7 +15,7 @@ from archlint.importers.drafting.technologies import PORTS, SCHEMES, collects_te
 from archlint.importers.drafting.telemetry import is_telemetry
 from archlint.knowledge.words import word_set
 from archlint.production.certainty import is_certain
-from archlint.production.identity import KUBERNETES
+from archlint.production.identity import KUBERNETES, Address
 from archlint.production.links import AddressLink, Ports
 from archlint.production.objects import Object
 from archlint.production.parts import UNKNOWN_TEXT, Part
@@ -39,27 +39,52 @@ def address_links(draft: DraftedSystem) -> Iterator[AddressLink]:
     """Yield a link for each network address in a program's or resource's settings, with the ports used and offered."""
     ports_of_target = cache(lambda target: _ports_of_program(draft.programs.get(target)))
     for user, program in draft.programs.items():
-        settings = settings_of(program)
-        for name, value, address in _addresses_in(settings):
-            ports = _ports_used(address, name, settings)
-            if address.host == addresses.LOCALHOST:
-                is_served = _may_listen_on_localhost(program, name, ports)
-                link = AddressLink(user, name, value.origin, address.host, ports, None, Ports(), is_loopback=True)
-                yield replace(link, is_served_elsewhere=is_served)
-                continue
-            drafted = program.resolve(f"{address.host}:{address.port}") or program.resolve(address.host)
-            target = draft.address_by_drafted_name(drafted or "")
-            offered = ports_of_target(target)
-            if user.format == KUBERNETES:
-                service = _service_at(address.host, user.scope, draft)
-                if target is None and service is not None:
-                    target = service.address
-                offered = _ports_of_service(service, offered)
-            link = AddressLink(user, name, value.origin, address.host, ports, target, offered)
-            yield replace(link, is_served_elsewhere=address.host in program.extra_hosts)
+        for link in _links_of_program(user, program):
+            yield link if link.is_loopback else _with_target(link, program, draft, ports_of_target)
     resources = {(resource.address.scope, resource.id): resource for resource in draft.production.resources}
     for resource in draft.production.resources:
         yield from _links_of_resource(resource, resources)
+
+
+def _links_of_program(user: Address, program: Program) -> Iterator[AddressLink]:
+    """Yield a link without a target for each address of a program, and of the other containers in its pod."""
+    for container in (program, *program.helpers()):
+        settings = settings_of(container)
+        for name, value, address in _addresses_in(settings):
+            ports = _ports_used(address, name, settings)
+            is_loopback = address.host == addresses.LOCALHOST
+            if is_loopback:
+                is_served = _may_listen_on_localhost(program, name, ports)
+            else:
+                is_served = address.host in program.extra_hosts
+            yield AddressLink(
+                user,
+                name,
+                value.origin,
+                address.host,
+                ports,
+                target=None,
+                offered=Ports(),
+                written_port=address.port,
+                is_of_helper=container is not program,
+                is_loopback=is_loopback,
+                is_served_elsewhere=is_served,
+            )
+
+
+def _with_target(
+    link: AddressLink, program: Program, draft: DraftedSystem, ports_of_target: Callable[[Address | None], Ports]
+) -> AddressLink:
+    """Return the link with what its host resolves to, and the ports that are offered there."""
+    drafted = program.resolve(f"{link.host}:{link.written_port}") or program.resolve(link.host)
+    target = draft.address_by_drafted_name(drafted or "")
+    offered = ports_of_target(target)
+    if link.user.format == KUBERNETES:
+        service = _service_at(link.host, link.user.scope, draft)
+        if target is None and service is not None:
+            target = service.address
+        offered = _ports_of_service(service, offered)
+    return replace(link, target=target, offered=offered)
 
 
 def _addresses_in(settings: _Settings) -> Iterator[tuple[str, Value, addresses.Address]]:

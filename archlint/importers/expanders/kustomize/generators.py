@@ -45,6 +45,13 @@ def generate(build: Build, kind: str, generator: Part, options: Part, open_file:
         build.resources[build.resources.index(existing)] = existing.with_part(part)
 
 
+def files_of(generator: Part) -> Iterator[tuple[str, Part]]:
+    """Yield the path of each file that a generator reads, with the entry that names it."""
+    for entry in (generator["env"], *generator["envs"].each(), *generator["files"].each()):
+        if text := entry.text():
+            yield text.rpartition("=")[2], entry
+
+
 def _data_entries(generator: Part, open_file: Opener) -> Iterator[tuple[str, Part]]:
     """Yield the keys and values of a generator's env files, literals and files. A missing env file has the key ""."""
     for name in filter(None, (generator["env"], *generator["envs"].each())):

@@ -9,12 +9,13 @@ from typing import Protocol
 
 from msgspec.structs import replace
 
+from archlint.files.gitignore import Exclusion
 from archlint.importers.expanders.helm.elsewhere import open_mapping
 from archlint.importers.expanders.helm.releases import Charts, Release
 from archlint.importers.expanders.kustomize import replacements, transformers
 from archlint.importers.expanders.kustomize.build import BUILD_ADVICE, PLUGIN, REMOTE_BASE, Build
 from archlint.importers.expanders.kustomize.editing import with_entry
-from archlint.importers.expanders.kustomize.generators import generate
+from archlint.importers.expanders.kustomize.generators import files_of, generate
 from archlint.importers.expanders.kustomize.keys import with_canonical_keys
 from archlint.importers.expanders.kustomize.manifests import Manifests
 from archlint.importers.expanders.kustomize.references import follow_names
@@ -152,6 +153,18 @@ class KustomizationLayer:
                 entry["name"], f"line {entry.origin.place.line} changes a {kind} that doesn't exist"
             )
         generate(self._build, kind, entry, options, self._open_file)
+        if kind == "ConfigMap":  # a pipeline usually writes the files of a Secret
+            for name, place in files_of(entry):
+                self._report_if_absent(name, place)
+
+    def _report_if_absent(self, name: str, place: Part) -> None:
+        """Record that Kustomize fails for a generator's missing file, unless git ignores it as a generated one."""
+        path = self._repository.resolve(self._folder, name)
+        if path is None or self._repository.is_file(path) or _has_variable(place):
+            return
+        gap = self._missing_path_gap(place.with_value(name), path, "kustomization")
+        if gap.is_rejected and not Exclusion().leaves_out_path_or_parent(self._repository.real(path)):
+            self._build.gaps[replace(gap, fed_by=extent_of_values([place]))] = None
 
     def _transform(self, spec: Part) -> None:
         """Apply the kustomization's patches, namespace, name affixes, labels, replicas, images and replacements."""

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.task_definitions import TASK_DEFINITION, task_definitions
 from archlint.knowledge.references import Keys, fields_of
+from archlint.production.certainty import Guess
 from archlint.production.defined_names import is_plain_name
 from archlint.production.identity import NOWHERE
 from archlint.production.model import NameSet, Reference
@@ -34,7 +35,10 @@ def _task_of(service: Resource, cloud: Cloud) -> Resource | None:
 
 
 def _references_to_task(user: Resource, task: Resource) -> Iterator[Reference]:
-    names = NameSet.CLOSED if user.guess is None and task.guess is None else NameSet.UNCERTAIN
+    guesses = {user.guess, task.guess} - {None}
+    if guesses - {Guess.UNDECIDED}:  # archlint only has a model of its module
+        return
+    names = NameSet.UNCERTAIN if guesses else NameSet.CLOSED
     for path, fields in fields_of(user.type).items():
         for field in fields:
             for value in _values_at(user.body, (*path, *field.names[0])):

@@ -59,6 +59,7 @@ def program_of(workload: Workload, objects: Objects, directory: Directory) -> Pr
         has_stop_hook=has_stop_hook(workload),
         is_probed_from_start=_is_probed_from_start(main),
         sidecars=tuple(_sidecars(workload, objects)),
+        helpers=partial(_helpers, workload, objects),
         shares_localhost=workload.pod["hostNetwork"].flag() is True,
         extra_hosts=tuple(_host_aliases(workload)),
         image_expression=_image_expression(main),
@@ -94,6 +95,12 @@ def _sidecars(workload: Workload, objects: Objects) -> Iterator[Program]:
     for container in (*workload.containers, *lasting):
         if container is not workload.main:
             yield replace(program_of_helper(container, workload, objects), image=container["image"].text() or "")
+
+
+def _helpers(workload: Workload, objects: Objects) -> list[Program]:
+    containers = (*workload.pod["initContainers"].each(), *workload.pod["containers"].each())
+    others = (container for container in containers if container.value is not workload.main.value)
+    return [program_of_helper(container, workload, objects) for container in others]
 
 
 def program_of_helper(container: Part, workload: Workload, objects: Objects) -> Program:
