@@ -65,7 +65,7 @@ class ObjectReferences:
         self, user: _User, mapping: Part, fields: Sequence[ReferenceField], place: str
     ) -> Iterator[Reference]:
         """Yield the references in one mapping: to an object, and then to names inside that object."""
-        holder = None
+        holder: Address | None = None
         for field in fields:
             for name in (name for keys in field.names for name, _ in _parts_at(mapping, keys)):
                 use = Reference(user.address, field.target, name.text() or "", name.origin, is_found=False, place=place)
