@@ -46,7 +46,8 @@ def link_lost(revisions: Revisions | EditedField) -> Iterator[FileFinding]:
     - In a manifest, a publisher moves to a topic with no consumers, or a topic that another team's system consumes
       loses its last publisher.
     - An address in a variable, flag or mounted file used to match a port on its target. It now points to a different
-      port, or to a local host that no file defines.
+      port, or to a local host that no file defines. If it now points to `localhost`, where no sidecar runs, the change
+      isn't checked.
     - A database, cache or broker no longer mounts any volume.
 
     A link is reported only if the files showed it working before the change.
@@ -258,12 +259,19 @@ def _lost_address_findings(before: Links, after: Links, revisions: Revisions) ->
     """
     lost: dict[tuple[str, frozenset[int]], list[AddressLink]] = {}
     undecided = set()
-    for old, new in paired(before.addresses, after.addresses, revisions):
+    for old, new in _paired_addresses(before, after, revisions):
         if old.target is None:
             continue
         if new.target is not None:
             is_lost = _has_lost_port(old, new)
-        elif _is_reported_as_missing(new, revisions):
+        elif new.is_served_elsewhere or _is_reported_as_missing(new, revisions):
+            continue
+        elif _was_undefined(new, old.user, before):
+            continue  # the setting's addresses only changed their order
+        elif new.is_loopback:
+            # The container itself may start a second process, which its files don't show.
+            if old.target != old.user:
+                undecided.add(key_in_file(f"the server at localhost for {new.name}", new.origin))
             continue
         else:
             is_lost = _has_lost_host(old, new, after, revisions)
@@ -274,6 +282,20 @@ def _lost_address_findings(before: Links, after: Links, revisions: Revisions) ->
     yield from map(_lost_address_finding, lost.values())
     if undecided:
         raise Unknown(*sorted(undecided))
+
+
+def _paired_addresses(before: Links, after: Links, revisions: Revisions) -> Iterator[tuple[AddressLink, AddressLink]]:
+    # Helper containers often repeat the settings of the main one, and come and go on their own.
+    for is_of_helper in (False, True):
+        old = [link for link in before.addresses if link.is_of_helper == is_of_helper]
+        new = [link for link in after.addresses if link.is_of_helper == is_of_helper]
+        yield from paired(old, new, revisions)
+
+
+def _was_undefined(new: AddressLink, old_user: Address, before: Links) -> bool:
+    """Return whether the same setting already named this undefined host in the base."""
+    setting = (old_user, new.name, new.host)
+    return any(link.target is None and (link.user, link.name, link.host) == setting for link in before.addresses)
 
 
 def _has_lost_port(old: AddressLink, new: AddressLink) -> bool:

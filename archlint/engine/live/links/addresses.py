@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cache
+
+from msgspec.structs import replace
 
 from archlint.common.name_words import words_of_name
 from archlint.engine.live.links.settings import settings_of
 from archlint.importers.drafting import addresses
-from archlint.importers.drafting.technologies import PORTS, SCHEMES, of_image
+from archlint.importers.drafting.technologies import PORTS, SCHEMES, collects_telemetry, of_image
+from archlint.importers.drafting.telemetry import is_telemetry
 from archlint.knowledge.words import word_set
 from archlint.production.certainty import is_certain
-from archlint.production.identity import KUBERNETES
+from archlint.production.identity import KUBERNETES, Address
 from archlint.production.links import AddressLink, Ports
 from archlint.production.objects import Object
 from archlint.production.parts import UNKNOWN_TEXT, Part
@@ -24,7 +27,7 @@ lazy from archlint.engine.live.drafted_system import DraftedSystem
 _Settings = Mapping[str, Sequence[Value]]
 
 _WEB_PORTS = {"http": 80, "ws": 80, "https": 443, "wss": 443}
-_HOST_ENDING = re.compile(r"(?i)(host_?name|host|address|addr|server|endpoint)$")
+_HOST_ENDING = re.compile(r"(?i)(host_?name|hostaddr|host|address|addr|server|endpoint)$")
 _PORT = re.compile(r"(?:.*:)?(\d{1,5})")
 _NUMBER = re.compile(r"(?<![\w.])\d{2,5}(?![\w.])")
 _ADDRESS_OF_RESOURCE = re.compile(
@@ -36,30 +39,69 @@ def address_links(draft: DraftedSystem) -> Iterator[AddressLink]:
     """Yield a link for each network address in a program's or resource's settings, with the ports used and offered."""
     ports_of_target = cache(lambda target: _ports_of_program(draft.programs.get(target)))
     for user, program in draft.programs.items():
-        settings = settings_of(program)
-        for name, value, address in _addresses_in(settings):
-            drafted = program.resolve(f"{address.host}:{address.port}") or program.resolve(address.host)
-            target = draft.address_by_drafted_name(drafted or "")
-            offered = ports_of_target(target)
-            if user.format == KUBERNETES:
-                service = _service_at(address.host, user.scope, draft)
-                if target is None and service is not None:
-                    target = service.address
-                offered = _ports_of_service(service, offered)
-            ports = _ports_used(address, name, settings)
-            yield AddressLink(user, name, value.origin, address.host, ports, target, offered)
+        for link in _links_of_program(user, program):
+            yield link if link.is_loopback else _with_target(link, program, draft, ports_of_target)
     resources = {(resource.address.scope, resource.id): resource for resource in draft.production.resources}
     for resource in draft.production.resources:
         yield from _links_of_resource(resource, resources)
+
+
+def _links_of_program(user: Address, program: Program) -> Iterator[AddressLink]:
+    """Yield a link without a target for each address of a program, and of the other containers in its pod."""
+    for container in (program, *program.helpers()):
+        settings = settings_of(container)
+        for name, value, address in _addresses_in(settings):
+            ports = _ports_used(address, name, settings)
+            is_loopback = address.host == addresses.LOCALHOST
+            if is_loopback:
+                is_served = _may_listen_on_localhost(program, name, ports)
+            else:
+                is_served = address.host in program.extra_hosts
+            yield AddressLink(
+                user,
+                name,
+                value.origin,
+                address.host,
+                ports,
+                target=None,
+                offered=Ports(),
+                written_port=address.port,
+                is_of_helper=container is not program,
+                is_loopback=is_loopback,
+                is_served_elsewhere=is_served,
+            )
+
+
+def _with_target(
+    link: AddressLink, program: Program, draft: DraftedSystem, ports_of_target: Callable[[Address | None], Ports]
+) -> AddressLink:
+    """Return the link with what its host resolves to, and the ports that are offered there."""
+    drafted = program.resolve(f"{link.host}:{link.written_port}") or program.resolve(link.host)
+    target = draft.address_by_drafted_name(drafted or "")
+    offered = ports_of_target(target)
+    if link.user.format == KUBERNETES:
+        service = _service_at(link.host, link.user.scope, draft)
+        if target is None and service is not None:
+            target = service.address
+        offered = _ports_of_service(service, offered)
+    return replace(link, target=target, offered=offered)
 
 
 def _addresses_in(settings: _Settings) -> Iterator[tuple[str, Value, addresses.Address]]:
     """Yield the name, the value and the parsed address of each network address with a known host in the settings."""
     for name, values in settings.items():
         for value in values:
-            for address in addresses.configured_addresses(name, value.text):
+            remote = addresses.configured_addresses(name, value.text)
+            for address in remote or addresses.loopback_addresses(name, value.text):
                 if UNKNOWN_TEXT not in address.host.partition(".")[0]:
                     yield name, value, address
+
+
+def _may_listen_on_localhost(program: Program, setting: str, ports: frozenset[int]) -> bool:
+    """Return whether the program, a sidecar or the host may answer at a local address in this setting."""
+    if program.shares_localhost or not ports.isdisjoint(program.ports):
+        return True
+    return any(is_telemetry(setting) or not collects_telemetry("", sidecar.image) for sidecar in program.sidecars)
 
 
 def _ports_used(address: addresses.Address, name: str, settings: _Settings) -> frozenset[int]:

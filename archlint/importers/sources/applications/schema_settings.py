@@ -34,7 +34,7 @@ def record_settings(application: Application, component: Component, draft: Draft
     main = replace(main, environment=environment, words=application.words or _words_of(program))
     helpers = [
         PropertySources(helper.origin, helper.environment, _words_of(helper))
-        for helper in (*program.sidecars, *program.initialisers)
+        for helper in program.helpers() or program.sidecars
     ]
     image = application.image
     built_in = [*application.image_variables.values(), *(image.entrypoint or ()), *(image.command or ())]

@@ -59,9 +59,9 @@ def program_of(workload: Workload, objects: Objects, directory: Directory) -> Pr
         has_stop_hook=has_stop_hook(workload),
         is_probed_from_start=_is_probed_from_start(main),
         sidecars=tuple(_sidecars(workload, objects)),
-        initialisers=tuple(
-            program_of_helper(init, workload, objects) for init in workload.pod["initContainers"].each()
-        ),
+        helpers=partial(_helpers, workload, objects),
+        shares_localhost=workload.pod["hostNetwork"].flag() is True,
+        extra_hosts=tuple(_host_aliases(workload)),
         image_expression=_image_expression(main),
     )
 
@@ -97,6 +97,12 @@ def _sidecars(workload: Workload, objects: Objects) -> Iterator[Program]:
             yield replace(program_of_helper(container, workload, objects), image=container["image"].text() or "")
 
 
+def _helpers(workload: Workload, objects: Objects) -> list[Program]:
+    containers = (*workload.pod["initContainers"].each(), *workload.pod["containers"].each())
+    others = (container for container in containers if container.value is not workload.main.value)
+    return [program_of_helper(container, workload, objects) for container in others]
+
+
 def program_of_helper(container: Part, workload: Workload, objects: Objects) -> Program:
     """Return the command and the variables of a sidecar or an init container."""
     return Program(
@@ -106,6 +112,11 @@ def program_of_helper(container: Part, workload: Workload, objects: Objects) -> 
         command=_command_words(container["args"], {}),
         environment=environment_of(container, workload.namespace, objects),
     )
+
+
+def _host_aliases(workload: Workload) -> Iterator[str]:
+    for alias in workload.pod["hostAliases"].each():
+        yield from filter(None, (name.text() for name in alias["hostnames"].each()))
 
 
 def _ports(workload: Workload) -> Iterator[int]:
