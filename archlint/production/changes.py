@@ -20,6 +20,8 @@ from archlint.production.resources import Resource
 from archlint.production.traffic import TrafficChange
 from archlint.production.values import plain
 lazy from archlint.production.dumps import BackupJob, backup_jobs
+lazy from archlint.production.server_changes import changed_servers
+lazy from archlint.production.servers import ServerChange
 lazy from archlint.production.workloads import Workload
 
 T = TypeVar("T", bound=Object | Resource | Inputs, covariant=True)
@@ -306,6 +308,11 @@ class Revisions:
         return backup_jobs(self.before)
 
     @cached_property
+    def _server_changes(self) -> list[ServerChange]:
+        pairs = (*compared_objects(self), *compared_resources(self), *compared_inputs(self))
+        return list(changed_servers(pairs, self.before, self.after))
+
+    @cached_property
     def _traffic(self) -> TrafficChange:
         before = self.before.links.backends if self.before.links else ()
         after = self.after.links.backends if self.after.links else ()
@@ -351,6 +358,11 @@ def traffic_of(revisions: Revisions) -> TrafficChange:
 def base_backup_jobs(revisions: Revisions) -> list[BackupJob]:
     """Return the backup jobs of the base revision. They are found once, for all checks."""
     return revisions._base_backup_jobs
+
+
+def server_changes(revisions: Revisions) -> list[ServerChange]:
+    """Return the old and new form of each store's server in a thing that is edited. They are found once."""
+    return revisions._server_changes
 
 
 def compared_objects(revisions: Revisions) -> list[tuple[Object, Object]]:

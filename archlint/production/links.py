@@ -10,6 +10,10 @@ from msgspec import Struct
 from archlint.production.identity import Address
 from archlint.production.parts import Origin
 from archlint.production.traffic import Backend
+lazy from archlint.production.inputs import Inputs
+lazy from archlint.production.objects import Object
+lazy from archlint.production.resources import Resource
+lazy from archlint.production.servers import Server
 
 
 class Link(Struct, frozen=True):
@@ -90,6 +94,9 @@ class Links(Protocol):
 
     @property
     def backends(self) -> Sequence[Backend]: ...
+
+    def servers_of(self, thing: Object | Resource | Inputs) -> list[Server]:
+        """Return the containers or the managed engine that a thing of this revision runs."""
 
     def is_running(self, address: Address) -> bool:
         """Return whether a component has this address, and is not scaled to 0."""

@@ -15,6 +15,7 @@ from archlint.production.changes import (
     compared_inputs,
     compared_objects,
     compared_resources,
+    server_changes,
 )
 from archlint.production.defaults import default_of
 from archlint.production.identity import KUBERNETES, Address
@@ -37,6 +38,8 @@ from archlint.production.schedulers import may_be_scheduler
 from archlint.production.stores import store_at
 from archlint.production.value_edits import ValueEdit
 from archlint.production.workloads import SCALED
+lazy from archlint.checks.changes.stranded_data import edited_sub_paths
+lazy from archlint.production.store_versions import doubt_about
 
 _LIFECYCLES = ("_lifecycle_configuration", "_management_policy")
 _TARGETS = ("_service", "_autoscaling_group", "_attachment")
@@ -44,7 +47,7 @@ _FILTERS = ("prefix", "tag", "newer_versions", "noncurrent_time")
 
 
 class Cut(Struct, frozen=True):
-    """A changed value that matches a row of knowledge/cuts.tsv. `name` is the name of that row."""
+    """A changed value that matches a row of knowledge/cuts.tsv. `name` is that row's, or a doubt about a version."""
 
     name: str
     address: Address
@@ -60,6 +63,7 @@ def cut_values(revisions: Revisions) -> Iterator[Cut]:
     values = [value for _, value in edits]
     yield from _schedulers_with_new_autoscaler(revisions)
     yield from _cuts_of_backup_jobs(revisions)
+    yield from _cuts_of_servers(revisions)
     for address, value in edits:
         default = default_of(address.type, ".".join(value.keys))
         default_level = level_of_text(default.text) if default else NONE
@@ -114,6 +118,17 @@ def _cuts_of_backup_jobs(revisions: Revisions) -> Iterator[Cut]:
             is_rarer = value.keys == ("spec", "schedule") and cut_of(("backup", *value.keys), *_levels(value))
             if is_rarer and any(job.thing.address == old.address for job in base_backup_jobs(revisions)):
                 yield Cut("backups", new.address, value)
+
+
+def _cuts_of_servers(revisions: Revisions) -> Iterator[Cut]:
+    """Yield a cut for each new image, version or `subPath` of a store that isn't known to be safe."""
+    for change in server_changes(revisions):
+        old = change.old
+        new = change.new
+        if doubt := doubt_about(old.version, new.version):
+            yield Cut(doubt, change.address, ValueEdit(old.written, new.written, new.keys))
+        for _, before, after in edited_sub_paths(change):
+            yield Cut("data path", change.address, ValueEdit(before, after, ("volumeMounts", "subPath")))
 
 
 def _levels(value: ValueEdit) -> tuple[str, str]:

@@ -30,6 +30,8 @@ def store_destroyed(change: Change[Object | Resource] | EditedField, revisions: 
       attribute counts if its default is known
     - a PersistentVolumeClaim, StatefulSet or Compose data mount whose name, namespace or host folder changes
     - a datastore or broker that switches to a new, empty PersistentVolumeClaim
+    - a new image or version that is documented to refuse the data on its volume, such as an older Elasticsearch
+    - a new image that keeps its data outside the mounted volume, or another `subPath` on the data mount
     - a disk that shrinks
     - in a manifest, a new `partition_key` on a table whose key can't be changed, or another edit that replaces a
       datastore, broker or topic, such as making an SQS queue FIFO. A cache only counts with `backed_by: none` or
@@ -50,15 +52,16 @@ def store_destroyed(change: Change[Object | Resource] | EditedField, revisions: 
     use a `removed` block with `destroy = false`, or deploy `DeletionPolicy: Retain` first. If the deletion is
     intentional, suppress the finding.
 
-    When it is wrong: the state was moved manually, or the datastore was never deployed. Also, OpenTofu 1.11 keeps a
-    module when `count = 1` is added or removed, whereas Terraform doesn't.
+    When it is wrong: the state was moved manually, or the datastore or its old version was never deployed. Also,
+    OpenTofu 1.11 keeps a module when `count = 1` is added or removed, whereas Terraform doesn't.
 
     The check can also miss deletions. It can't see unknown values, anything in a registry module beyond its main
     resources, or rare replacements that only certain values trigger. CHG002 covers all of these by reading a Terraform
     plan.
 
     Sources: `createOnlyProperties` in the CloudFormation schemas, plans from the Terraform AWS provider, and `ForceNew`
-    in the Google and Azure providers. archlint/knowledge/replacements.tsv lists the source for each resource type.
+    in the Google and Azure providers. archlint/knowledge/replacements.tsv lists the source for each resource type,
+    unreadable_data.tsv for each version, and data_paths.tsv for each image.
 
     Risky:
         archlint: 1

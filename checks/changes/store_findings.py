@@ -20,19 +20,23 @@ from archlint.checks.changes.losses import (
 from archlint.checks.changes.replacements import attribute_values, replacing_edits, undecided_attributes
 from archlint.plugin import Remedy, Unknown, either
 from archlint.production.certainty import Guess
-from archlint.production.changes import Change, Revisions
+from archlint.production.changes import Change, Revisions, server_changes
 from archlint.production.findings import CautionedFinding, FileFinding, key_in_file
 from archlint.production.identity import COMPOSE, TERRAFORM, Address
 from archlint.production.objects import Object
 from archlint.production.resources import Resource
 from archlint.production.stores import Store, store_at
 from archlint.production.values import plain
+lazy from archlint.checks.changes.stranded_data import stranded_data_findings
 
 
 def findings_in_files(change: Change[Object | Resource], revisions: Revisions) -> Iterator[FileFinding]:
     """Yield the data loss findings for one changed Kubernetes object or infrastructure resource."""
     old = change.before
     new = change.after
+    for server in server_changes(revisions):
+        if new is not None and (server.address, server.origin) == (new.address, new.origin):
+            yield from stranded_data_findings(server, revisions)
     if isinstance(old, Object) and not isinstance(new, Resource):
         yield from volumes.object_findings(old, new, change.is_renamed, revisions)
         return

@@ -48,7 +48,6 @@ CONDITIONS = _LOWER_LIMITS | {
     "node name": "RabbitMQ can start empty, because it stores its data under its node name",
     "safeguard": "something else prevents the overload or the duplicates that it did",
     "schema": "it doesn't drop or rebuild tables whose data you need",
-    "data format": "you have prepared the data migration between these major versions",
     "alarm": "failures are still detected in time",
     "redundancy": "the system can still survive the same failures as before",
     "backups": "the remaining backups are recent and complete enough",
@@ -65,6 +64,15 @@ CONDITIONS = _LOWER_LIMITS | {
 _CONDITIONS_OF_DELETIONS = CONDITIONS | {
     "no targets": "no traffic reaches the listener that still forwards to its target group"
 }
+_CONDITIONS_OF_EDITS = CONDITIONS | {
+    "major version": "you have prepared the data migration between these major versions",
+    "skipped version": "its vendor supports this upgrade. Usually each minor version must run in turn",
+    "downgrade": "the older version can read the data that the newer one wrote",
+    "unknown version": "the new version can read the data of the one that runs now",
+    "other image": "the new image or engine finds the existing data, and can read it",
+    "other variant": "the new variant has the same extensions and sorts text in the same order",
+}
+"""Adds the condition for each doubt about a store's new image or version."""
 _CONFIRM = "Verify this before you deploy"
 
 
@@ -89,7 +97,9 @@ def unproven_cut(change: Revisions | EditedField) -> Iterator[FileFinding]:
     - adding an expiry that applies to all data
     - deleting a scaling rule, alert rule or network path
     - changing or removing a port, queue name or topic name at only one end
-    - changing a database's data directory or major version, or removing or moving a writable mount in Compose
+    - any new image or engine version of a datastore, cache or broker, except a rebuild, a mirror, or a patch or minor
+      upgrade that its vendor doesn't count as major. CHG001 blocks those that are known to strand the data
+    - changing a database's data directory, or removing or moving a writable mount in Compose
     - removing a service through `count`, `for_each` or a condition, or removing it but keeping its listener
     - no longer applying a volume claim, a database or their Namespace, if it isn't known whether the deploy prunes
     - adding a second instance of something that may be a scheduler
@@ -112,7 +122,7 @@ def unproven_cut(change: Revisions | EditedField) -> Iterator[FileFinding]:
     covered it. Keys are matched by name only, so a key may also mean something different in your setup.
 
     Sources: archlint/knowledge/cuts.tsv lists the keys and thresholds, and manifest_edits.tsv lists the manifest
-    fields.
+    fields. store_versions.tsv says how vendors number their releases.
 
     Risky:
         archlint: 1
@@ -261,7 +271,7 @@ def _cut_finding(cut: Cut) -> FileFinding:
         traits=(Trait.LOWERED_LIMIT,) if lowers_limit else (),
         summary=f"`{value.keys[-1]}` on '{cut.address.name or cut.address.scope}' {edit.text}",
         message=f"`{key_in_words(value)}` on {name_address(cut.address)} {edit.text}. "
-        f"That is safe only if {CONDITIONS[cut.name]}",
+        f"That is safe only if {_CONDITIONS_OF_EDITS[cut.name]}",
         quoted=(key_in_words(value), *edit.quoted),
         remedy=either(_CONFIRM, "Revert the change"),
     )

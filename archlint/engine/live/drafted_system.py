@@ -21,7 +21,7 @@ class DraftedSystem:
     def __init__(self, draft: JoinedManifest) -> None:
         imported = draft.imported
         self.production = imported.production
-        self._imported = imported
+        self.imported = imported
         self._draft = draft
         self._paths: dict[Address, Path] = {}
         for path, drafted_path in draft.layers.drafted.items():
@@ -53,15 +53,15 @@ class DraftedSystem:
     def address_of(self, component: Component) -> Address | None:
         """Return the address of a component in the files, or None if only the manifest has the component."""
         drafted = self._draft.layers.drafted.get(component.path)
-        return self._imported.addresses.get(str(drafted[1])) if drafted else None
+        return self.imported.addresses.get(str(drafted[1])) if drafted else None
 
     def origin_of(self, component: Component, *fields: str) -> Origin | None:
         """Return where the deployment files declare a component, or one of its fields."""
         drafted = self._draft.layers.drafted.get((*component.path, *fields))
-        return self._imported.finished.origin(drafted) if drafted else None
+        return self.imported.finished.origin(drafted) if drafted else None
 
     def address_by_drafted_name(self, name: str) -> Address | None:
-        return self._imported.addresses.get(name)
+        return self.imported.addresses.get(name)
 
     @cached_property
     def programs(self) -> dict[Address, Program]:

@@ -13,9 +13,10 @@ from archlint.gate.diff.key_edits import steps_of, values_of
 from archlint.gate.diff.line_values import ComputedValue
 from archlint.gate.file_coverage.versions import (
     ChartVersions,
-    changes_data_format,
     image_without_version,
     kind_of_technology,
+    may_harm_datastore,
+    mirrors_datastore,
     routine_upgrade,
 )
 from archlint.knowledge.harmless_edits import HarmlessEdit, harmless_edits, has_risky_word
@@ -71,9 +72,11 @@ class EditKinds(Struct, frozen=True):
             case "routine upgrade":
                 return routine_upgrade(edit, charts) is not None
             case "same image":
-                return len(set(map(image_without_version, values))) == 1 and not changes_data_format(edit, charts)
+                return len(set(map(image_without_version, values))) == 1 and not may_harm_datastore(edit, charts)
+            case "mirror of a datastore":
+                return mirrors_datastore(edit, charts)
             case "image tag":
-                return not changes_data_format(edit, charts)
+                return not may_harm_datastore(edit, charts)
         return all(_VALUE_TESTS[row.values](value, groups.get("name") or steps[-1]) for value in values)
 
     def _may_be_setting(self, row: HarmlessEdit, name: str, path: str, values: list[object]) -> bool:
@@ -102,8 +105,8 @@ class EditKinds(Struct, frozen=True):
 
 
 def upgrades_datastore(edit: ValueEdit, charts: ChartVersions = _NO_CHARTS) -> bool:
-    """Return whether the edit is of an image's version, and gives a datastore or broker another major version."""
-    return any(row.kind == _IMAGE_TAGS for row, _ in _rows_for(edit)) and changes_data_format(edit, charts)
+    """Return whether the edit is of an image's version, and isn't known to be safe for a datastore."""
+    return any(row.kind == _IMAGE_TAGS for row, _ in _rows_for(edit)) and may_harm_datastore(edit, charts)
 
 
 def raises_capacity(edit: ValueEdit) -> bool:

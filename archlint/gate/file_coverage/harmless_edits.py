@@ -120,7 +120,7 @@ class HarmlessEdits:
         return classified._replace(kinds=classified.kinds | {_VALUES_PATHS})
 
     def upgrades_datastore(self, path: str, parts: UnreadParts = WHOLE_FILE) -> bool:
-        """Return whether an edited image tag of the file gives a datastore or broker another major version."""
+        """Return whether an edited image tag of the file isn't known to be safe for its datastore or broker."""
         file = self._file(path)
         return any(upgrades_datastore(edit, parts.charts_of(edit, file)) for edit in single_edits_in(file))
 

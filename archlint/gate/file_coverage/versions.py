@@ -6,21 +6,24 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from archlint.common.name_words import words_of_name
-from archlint.gate.diff.key_edits import steps_of, values_of
+from archlint.gate.diff.key_edits import steps_of
 from archlint.importers.selection.gaps import key_of_location
 from archlint.knowledge.generated.known_names import NAMES
 from archlint.knowledge.generated.known_signs import KINDS
 from archlint.knowledge.words import word_set
 from archlint.production.value_edits import ValueEdit
+lazy from archlint.production.images import Image, image_of
+lazy from archlint.production.parts import Part
+lazy from archlint.production.store_versions import StoreVersion, doubt_about, engine_named
 
 _VERSION = re.compile(r"(?<![\d.])(\d{1,9}\.\d{1,9}(?:\.\d{1,9})?)(?!\.?\d)")
 _DIGEST = re.compile(r"@sha256:\w++")
 _NOT_ONE_RELEASE = re.compile(r"(?i)(?<!~)>|[<*|,]|\d\.x|\d[-.]?(?:alpha|beta|rc|pre|dev|snapshot)|\.\d++-\d")
 """Matches an open range or a pre-release."""
 _IMAGE_TAG = re.compile(r"(?::[\w.-]++)?(?:@sha256:\w++)?$")
-_SERIES = re.compile(r"(?:v|pg)?(\d{1,4})(?:\.(\d++))?(?![a-f\d])")
-_POSTGRES_IN_TAG = re.compile(r"pg\d++")
 _NAMES_OF_IMAGE = ("repository", "newName", "name", "image")
 _NAMES_OF_CHART = ("chart", "name", "url", "repoURL", "path")
 
@@ -74,6 +77,8 @@ def routine_upgrade(edit: ValueEdit, charts: ChartVersions) -> Upgrade | None:
         return None
     if after[1] != before[1] and (after[0] == 0 or _pins_datastore(edit, charts)):
         return None
+    if after[1] > before[1] + 1 and not _pins_module(edit):
+        return None
     steps = (step for step in reversed(steps_of(edit)[:-1]) if step not in word_set("key above a version"))
     own_name = next(steps, key_of_location(new_text) if "/" in new_text else "")
     return Upgrade(charts.names[0] if len(charts.names) == 1 else own_name, old, new)
@@ -81,6 +86,19 @@ def routine_upgrade(edit: ValueEdit, charts: ChartVersions) -> Upgrade | None:
 
 def _numbers(version: str) -> list[int]:
     return [int(number) for number in version.split(".")]
+
+
+def _pins_module(edit: ValueEdit) -> bool:
+    """Return whether the version is that of a Terraform module or a SAM application, whose minors may be skipped.
+
+    A module only describes resources. A chart or base runs a program, which may migrate its state in each release.
+    """
+    match steps_of(edit):
+        case ["module" | "terraform", *keys]:
+            return {"chart", "helm"}.isdisjoint(word for key in keys[1:] for word in words_of_name(key))
+        case [*_, "SemanticVersion"]:
+            return True
+    return False
 
 
 def _pins_datastore(edit: ValueEdit, charts: ChartVersions) -> bool:
@@ -98,26 +116,50 @@ def image_without_version(image: object) -> str:
     return _IMAGE_TAG.sub("", str(image), count=1)
 
 
-def changes_data_format(edit: ValueEdit, charts: ChartVersions) -> bool:
-    """Return whether an edited image or tag gives a datastore or broker another major version, or its first one."""
-    texts = list(map(str, values_of(edit)))
-    is_image = all(":" in _DIGEST.sub("", text) or "/" in text for text in texts)
-    images = [image_without_version(texts[0])] if is_image else _texts_beside(edit, _NAMES_OF_IMAGE)
-    names = [*(image.rpartition("/")[2] for image in images), *reversed(steps_of(edit)), *charts.names]
-    # The nearest name decides, so `postgresql.metrics.image` is no datastore.
-    words = next((words for words in map(_datastore_in, names) if words is not None), None)
+def may_harm_datastore(edit: ValueEdit, charts: ChartVersions) -> bool:
+    """Return whether an edited image or tag is a datastore's or broker's, and isn't known to be safe for its data."""
+    name, words = _datastore_of(edit, charts)
     if not words:
         return False
-    length = 1 if word_set("datastore with a two-part series").isdisjoint(words) else 2
-    tags = (text.removeprefix(image_without_version(text)).lstrip(":") if is_image else text for text in texts)
-    return edit.is_added or len({_series_of(tag, length) for tag in tags}) > 1
+    technologies = sorted(filter(None, map(engine_named, words))) or sorted(words)
+    old, new = (StoreVersion(technologies[0], image) for image in _images_of(edit))
+    # A name such as `queue` or `kafka-to-s3` may be that of a team's own program, whose tags are commits.
+    is_own_build = not kind_of_technology(name) and not (old.tag.version or new.tag.version or edit.is_added)
+    return not is_own_build and doubt_about(old, new) is not None
 
 
-def _series_of(tag: str, length: int) -> tuple[str, ...]:
-    """Return the numbers of a tag that stay the same within a major version. A commit or a digest has none."""
-    match = _SERIES.match(tag)
-    numbers = match.groups("")[:length] if match else ()
-    return (*numbers, *_POSTGRES_IN_TAG.findall(tag))
+def mirrors_datastore(edit: ValueEdit, charts: ChartVersions) -> bool:
+    """Return whether an edited image, repository or registry is a datastore's or broker's, and stays that image."""
+    _, words = _datastore_of(edit, charts)
+    old, new = _images_of(edit)
+    return bool(words) and new.is_copy_of(old) and not may_harm_datastore(edit, charts)
+
+
+def _datastore_of(edit: ValueEdit, charts: ChartVersions) -> tuple[str, set[str]]:
+    """Return the name that shows whose image is edited, and its words that mean a datastore or broker, if any."""
+    names = [*(image.name for image in _images_of(edit)), *reversed(steps_of(edit)), *charts.names]
+    # The nearest name decides, so `postgresql.metrics.image` is no datastore.
+    return next(((name, words) for name in names if (words := _datastore_in(name)) is not None), ("", set()))
+
+
+def _images_of(edit: ValueEdit) -> tuple[Image, Image]:
+    """Return the old and the new image that an edited value is, or is a part of."""
+    sections = edit.parent or ValueEdit(edit.before.with_value(None), edit.after.with_value(None))
+    key = words_of_name(steps_of(edit)[-1])[-1]
+    return _image_in(sections.before, key, edit.before), _image_in(sections.after, key, edit.after)
+
+
+def _image_in(section: Part, key: str, value: Part) -> Image:
+    """Return the image that a section of values describes. `value` is the edited one, and `key` its key's last word."""
+    text = "" if value.value is None else value.text() or str(value.value)
+    if key in ("digest", "sha"):
+        return replace(_image_in(section, "tag", section["tag"]), digest=text)
+    if key in ("repository", "registry"):
+        return _image_in(section, "tag", section["tag"])
+    if key not in ("tag", "version") or ":" in _DIGEST.sub("", text):
+        return image_of(text)
+    path = (section["registry"].text(), section.first(*_NAMES_OF_IMAGE).text() or "image")
+    return image_of(f"{'/'.join(filter(None, path))}:{text}")
 
 
 def _texts_beside(edit: ValueEdit, keys: Iterable[str]) -> Iterator[str]:

@@ -122,9 +122,15 @@ def passes(gate, base: dict[str, str], head: dict[str, str]) -> bool:
 
 @pytest.mark.parametrize("files", (CHARTS | MODULES).values(), ids=list(CHARTS | MODULES))
 def test_a_minor_upgrade_passes_with_both_versions_in_a_note_and_a_major_one_does_not(gate, files):
-    assert passes(gate, filled(files, "2.4.1"), filled(files, "2.10.0"))
-    assert any("2.4.1" in note and "2.10.0" in note for note in gate.report["notes"])
+    assert passes(gate, filled(files, "2.9.1"), filled(files, "2.10.0"))
+    assert any("2.9.1" in note and "2.10.0" in note for note in gate.report["notes"])
     assert not passes(gate, filled(files, "2.10.0"), filled(files, "3.0.0"))
+
+
+@pytest.mark.parametrize("form", CHARTS | MODULES)
+def test_only_a_module_may_skip_a_minor_version(gate, form):
+    files = (CHARTS | MODULES)[form]
+    assert passes(gate, filled(files, "2.4.1"), filled(files, "2.6.0")) is (form in MODULES)
 
 
 @pytest.mark.parametrize("files", CHARTS.values(), ids=list(CHARTS))
@@ -202,7 +208,17 @@ def test_no_upgrade_passes_with_fail_on_not_judged(archlint):
     ("chart", "values", "old", "new", "is_routine"),
     [
         ("wiki", "image: {tag: '@'}", "1.4.0", "2.0.0", True),
-        ("wiki", "postgresql: {image: {tag: '@'}}", "15.6", "15.7-alpine", True),
+        ("wiki", "postgresql: {image: {tag: '@'}}", "15.6", "15.7", True),
+        ("wiki", "postgresql: {image: {tag: '@'}}", "15.6", "15.7-alpine", False),
+        ("wiki", "postgresql: {image: {tag: '@'}}", "15.6", "15.5", False),
+        ("wiki", "postgresql: {image: {tag: '15.6', digest: '@'}}", "sha256:aa", "sha256:bb", True),
+        ("wiki", "postgresql: {image: {repository: '@'}}", "bitnami/postgresql", "bitnamilegacy/postgresql", True),
+        ("wiki", "postgresql: {image: {repository: '@'}}", "bitnami/postgresql", "postgres", False),
+        ("wiki", "image: {repository: '@', tag: '1.0'}", "acme/wiki", "mirror.example.org/acme/wiki", False),
+        ("wiki", "queue: {image: {tag: '@'}}", "3f2a9c1", "9b1d4e7", True),
+        ("rabbitmq", "image: {tag: '@'}", "3.11.28-debian-11-r2", "3.13.7-debian-12-r5", False),
+        ("rabbitmq", "image: {tag: '@'}", "3.12.14-debian-11-r2", "3.13.7-debian-12-r5", True),
+        ("redis", "image: {repository: '@', tag: 7.2.4}", "bitnami/redis", "valkey/valkey", False),
         ("wiki", "postgresql: {image: {tag: '@'}}", "15.6", "17.2", False),
         ("wiki", "postgresql: {image: {tag: '@'}}", "15.6", "latest", False),
         ("wiki", "postgresql: {metrics: {image: {tag: '@'}}}", "0.15.0", "1.0.0", True),

@@ -12,6 +12,11 @@ from archlint.production.links import AddressLink, MountLink, QueueLink, QueueNa
 lazy from archlint.engine.live.drafted_system import DraftedSystem
 lazy from archlint.engine.live.joining import JoinedManifest
 lazy from archlint.engine.live.links.deployed_backends import deployed_backends
+lazy from archlint.importers.sources.servers.reading import ServerReader
+lazy from archlint.production.inputs import Inputs
+lazy from archlint.production.objects import Object
+lazy from archlint.production.resources import Resource
+lazy from archlint.production.servers import Server
 lazy from archlint.production.traffic import Backend
 
 
@@ -57,6 +62,15 @@ class DraftedLinks:
     def backends(self) -> list[Backend]:
         """Return each service with the sources of its traffic."""
         return deployed_backends(self._as_committed)
+
+    def servers_of(self, thing: Object | Resource | Inputs) -> list[Server]:
+        """Return the containers or the managed engine that a thing runs."""
+        return self._server_reader.servers_of(thing)
+
+    @cached_property
+    def _server_reader(self) -> ServerReader:
+        imported = self._draft.imported
+        return ServerReader(imported.production, imported.finished.data, imported.addresses)
 
     def is_running(self, address: Address) -> bool:
         """Return whether a component has this address and is not scaled to zero."""

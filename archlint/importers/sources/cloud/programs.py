@@ -107,6 +107,19 @@ def _ecs_program(name: str, service: Resource, container: values.Value, cloud: C
     )
 
 
+def program_of_container(container: values.Value) -> Program:
+    """Return the command, variables and ports of an ECS container, whatever runs it."""
+    mappings = container.get("port_mappings", "portMappings").blocks()
+    return Program(
+        "",
+        container.origin,
+        entrypoint=_command_words(container.get("entry_point", "entryPoint")),
+        command=_command_words(container.get("command")),
+        environment=_ecs_environment(container),
+        ports=tuple(mapping.get("container_port", "containerPort").integer() or 0 for mapping in mappings),
+    )
+
+
 def _ecs_environment(container: values.Value) -> Environment:
     """Return an ECS container's variables and secrets. `hidden` says what may set further ones."""
     declared = container.get("environment")

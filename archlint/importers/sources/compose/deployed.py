@@ -13,6 +13,7 @@ from archlint.importers.drafting.data_paths import is_data_path
 from archlint.importers.drafting.resources import Cloud
 from archlint.importers.reading.expanded import placed
 from archlint.importers.sources.compose.connections import HostDirectory
+from archlint.importers.sources.compose.interpolation import program_text
 from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.mounts import mounted_dump_scripts, mounted_files
 from archlint.importers.sources.compose.project import Project
@@ -27,7 +28,6 @@ from archlint.production.resources import ComposeService, Resource
 from archlint.production.values import Value
 
 _SETTINGS = (
-    "image",
     "hostname",
     "restart",
     "deploy",
@@ -114,6 +114,8 @@ def _settings(service: Service, project: Project) -> Part:
     """Return a service's safeguards, limits, ports and mounted files. Record those files as inputs too."""
     spec = service.spec
     settings = {key: _merge_layers(spec[key]) for key in _SETTINGS if spec[key]}
+    if service.image is not None:
+        settings["image"] = placed(program_text(service.image), spec["image"].origin or service.origin)
     if spec["healthcheck"]:
         settings["healthcheck"] = _health_check(spec["healthcheck"])
     if spec.at("deploy", "restart_policy"):
@@ -189,7 +191,10 @@ def _volumes(service: Service, project: Project) -> Iterator[tuple[str, dict[str
         body = {"read_only": "true"} if mount.is_read_only else {}
         if (volume := project.section("volumes")[mount.source]).parts:
             device = {"source": UNKNOWN_TEXT} if volume.at("driver_opts", "device") else {}  # may be any host folder
-            yield target, {**body, **device, "name": _volume_name(volume, project)}, item.origin
+            name = _volume_name(volume, project)
+            if subpath := item["volume"]["subpath"].text():
+                name = PartlyKnown(f"{name}/{subpath}", gaps_of(name))
+            yield target, {**body, **device, "name": name}, item.origin
             continue
         is_at_data_path = is_data_path(target)
         may_be_writable_folder = not mount.is_read_only and not _FILE.search(target)

@@ -80,7 +80,8 @@ class ComposeDrafter:
         folder = posixpath.dirname(sources.path_of(project.files[0])) if project.files else ""
         self._scope = project.section("name").known() or folder
         specs = project.services()
-        self._services = {key: Service(key, spec, sources, draft) for key, spec in specs.items() if spec.parts}
+        volumes = project.section("volumes")
+        self._services = {key: Service(key, spec, volumes, sources, draft) for key, spec in specs.items() if spec.parts}
         spans_hosts = any(
             network["driver"].known() == "overlay" for _, network in self._project.section("networks").items()
         )

@@ -14,11 +14,11 @@ from archlint.importers.drafting.configuration import (
     without_comments,
     words_of,
 )
-from archlint.importers.drafting.data_paths import data_folder_of
+from archlint.importers.drafting.data_paths import MOVING_VARIABLES, data_folder_of
 from archlint.importers.drafting.draft import Component, Statement
 from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.service import Service
-from archlint.importers.sources.compose.volumes import volume_of
+from archlint.importers.sources.compose.volumes import Volume, volume_of
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
 
 _BYTES = re.compile(r"(\d+(?:\.\d+)?)\s*(?:([kmgtp])i?b?|b)?", re.IGNORECASE)
@@ -119,8 +119,6 @@ _NON_DATA_TARGET = re.compile(
     r"|\.(?!db$|sqlite)\w{2,10}$"
 )
 """Targets of mounts for scripts, configuration and dumps. Not folders below `tmp`: Kafka keeps its data in one."""
-_DATA_PATHS = ("PGDATA", "_DATA_DIR", "_LOG_DIRS")
-"""Ends of variables that move the data elsewhere."""
 _EMULATOR_IMAGE = re.compile(r"dynamodb-local|localstack|azurite|emulator|fake|mock", re.IGNORECASE)
 """Images that replace a managed service on a developer's computer."""
 
@@ -137,7 +135,7 @@ def _state_lost_data(service: Service, component: Component) -> None:
     configured_data_paths = [
         variable.text.value
         for key, variable in service.environment.items()
-        if variable.text and key.endswith(_DATA_PATHS)
+        if variable.text and key.endswith(MOVING_VARIABLES)
     ]
     if any(mount and path.startswith(mount) for mount in mount_paths for path in configured_data_paths):
         return
@@ -158,11 +156,16 @@ def data_mount_paths(service: Service) -> tuple[str, ...] | None:
 def _persistent_mounts(service: Service) -> list[Part]:
     """Return the entries of `volumes` that can keep what the service writes: not tmpfs, and not read-only."""
     mounts = (item for item in service.spec["volumes"].each() if item["type"].text() != "tmpfs")
-    return [item for item in mounts if not volume_of(item, service.spec.scope.known).is_read_only]
+    return [item for item in mounts if _keeps_writes(volume_of(item, service.spec.scope.known), service)]
+
+
+def _keeps_writes(mount: Volume, service: Service) -> bool:
+    is_in_memory = service.named_volumes[mount.source].at("driver_opts", "type").known() == "tmpfs"
+    return not mount.is_read_only and not is_in_memory
 
 
 def _unmounted_data_folder(service: Service, targets: list[str | None]) -> str | None:
-    """Return an official image's default data folder if it is certainly in use and on no named volume, or None.
+    """Return a well-known image's default data folder if it is certainly in use and on no named volume, or None.
 
     An anonymous volume keeps nothing: after `docker compose down` the next container gets a new one. These images
     declare such a volume, which also hides a mount of a parent folder.

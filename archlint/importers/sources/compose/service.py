@@ -39,9 +39,11 @@ _ALWAYS_RESTART = ("always", "unless-stopped")
 class Service:
     """One service. `key` is its name in the Compose file, and `spec` is what the files declare for it."""
 
-    def __init__(self, key: str, spec: Layers, sources: Sources, draft: Draft) -> None:
+    def __init__(self, key: str, spec: Layers, volumes: Layers, sources: Sources, draft: Draft) -> None:
         self.key = key
         self.spec = spec
+        self.named_volumes = volumes
+        """The `volumes` section of its project."""
         self.sources = sources
         self._draft = draft
         self.misses_env_file = False

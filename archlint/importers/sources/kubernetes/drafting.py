@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import PurePosixPath
 
-from archlint.importers.drafting.data_paths import data_folder_of
+from archlint.importers.drafting.data_paths import MOVING_VARIABLES, data_folder_of
 from archlint.importers.drafting.draft import INSTANCES, Draft
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.quantities import duration, size
@@ -375,11 +375,11 @@ def _state_lost_data(workload: Workload) -> None:
 
 
 def _unmounted_data_folder(workload: Workload) -> str | None:
-    """Return the data folder of an official image if nothing can have moved it and all mounts are elsewhere."""
+    """Return the data folder of a well-known image if nothing can have moved it and all mounts are elsewhere."""
     main = workload.main
     folder = data_folder_of(workload.image)
-    names = [variable["name"].text() for variable in main["env"].each()]
-    may_be_moved = any(main[key] for key in ("command", "args", "envFrom")) or "PGDATA" in names
+    is_moved = any((variable["name"].text() or "").endswith(MOVING_VARIABLES) for variable in main["env"].each())
+    may_be_moved = is_moved or any(main[key] for key in ("command", "args", "envFrom"))
     if not folder or may_be_moved or not is_certain(main):
         return None
     paths = [PurePosixPath(mount["mountPath"].text() or "/") for mount in main["volumeMounts"].each()]

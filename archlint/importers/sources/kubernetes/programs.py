@@ -14,7 +14,7 @@ from archlint.importers.sources.kubernetes.directory import Directory
 from archlint.importers.sources.kubernetes.lifecycle import has_stop_hook
 from archlint.importers.sources.kubernetes.workloads import Workload
 from archlint.production.certainty import is_certain, is_whole
-from archlint.production.objects import Objects
+from archlint.production.objects import Object, Objects
 from archlint.production.parts import UNKNOWN_TEXT, Part
 from archlint.production.programs import (
     Environment,
@@ -96,12 +96,17 @@ def _sidecars(workload: Workload, objects: Objects) -> Iterator[Program]:
 
 def program_of_helper(container: Part, workload: Workload, objects: Objects) -> Program:
     """Return the command and the variables of a sidecar or an init container."""
+    return replace(program_of_container(container, workload.item, objects), component=workload.name)
+
+
+def program_of_container(container: Part, item: Object, objects: Objects) -> Program:
+    """Return the command and the variables of any container of an object."""
     return Program(
-        workload.name,
+        item.name,
         container.origin,
         entrypoint=_command_words(container["command"], {}),
         command=_command_words(container["args"], {}),
-        environment=environment_of(container, workload.namespace, objects),
+        environment=environment_of(container, item.namespace, objects),
     )
 
 
@@ -118,14 +123,14 @@ def _persistent_mount_paths(workload: Workload) -> tuple[str, ...] | None:
     names = [item["name"] for item in (*volumes.each(), *mounts.each())]
     if not (is_whole(volumes) and is_whole(mounts) and all(map(is_certain, names))):
         return None
-    temporary = {volume["name"].text() for volume in volumes.each() if _is_temporary(volume)}
+    temporary = {volume["name"].text() for volume in volumes.each() if is_temporary(volume)}
     # A claim template replaces a volume of its name.
     temporary -= {claim["metadata"]["name"].text() for claim in workload.item.spec["volumeClaimTemplates"].each()}
     persistent = (mount for mount in mounts.each() if mount["name"].text() not in temporary)
     return tuple(mount["mountPath"].text() or UNKNOWN_TEXT for mount in persistent)
 
 
-def _is_temporary(volume: Part) -> bool:
+def is_temporary(volume: Part) -> bool:
     """Return whether a volume is deleted with its pod, as `emptyDir` and `configMap` are."""
     return {key for key, _ in volume.items()} - {"name"} <= TEMPORARY_VOLUME_TYPES
 
