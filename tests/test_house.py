@@ -17,7 +17,8 @@ pytestmark = pytest.mark.tier("lint")
 
 ROOT = Path(__file__).resolve().parent.parent
 INSTALLED = ("archlint", "checks", "schemas")
-MACHINE_PATH = re.compile(r"(?<![\w.~>)-])/(?:work|home|root|Users|tmp|private|mnt)/[\w.]")
+MACHINE_PATH = re.compile(r"(?<![\w.~>)-])/(?:work|home|root|Users|tmp|private|mnt)/(?!postgres/)[\w.]")
+"""The home of the user `postgres` is a path inside an image."""
 
 
 @cache

@@ -16,6 +16,8 @@ RELEASE = "x-archlint-release"
 """Under this key a rendered workload names its entry of `Production.charts`, so that patches and new names keep it."""
 KNOWN_CHART = "x-archlint-chart"
 """Under this key the workload of a well-known chart names that chart, and the values that choose its layout."""
+CHOSEN_IMAGE = "x-archlint-image"
+"""Under this key the container of a well-known chart has the image that the values name. `image` is the chart's."""
 FORMER_NAMES = "x-archlint-former-names"
 """Under this key the workload of a packed, well-known chart lists the names that its values alone give.
 

@@ -69,7 +69,7 @@ class ServerChange(Struct, frozen=True):
     new: Server
 
 
-def refuses_used_folder(server: Server) -> bool:
+def may_never_have_started(server: Server) -> bool:
     """Return whether the server may never have started, because its data directory is the root of a volume.
 
     Many disks have `lost+found` there, and a first `subPath` is the usual repair.

@@ -67,7 +67,7 @@ def _doubt_about_numbers(technology: str, old: Numbers, new: Numbers) -> Doubt |
     if old == new:
         return None
     # The old tag may float, as `8` does, and so already run a newer data format than the new one reads.
-    if _is_lower(new, old) or any(_refusals(technology, _newest(old), technology, new)):
+    if _is_lower(new, old) or any(_rejections(technology, _newest(old), technology, new)):
         return "downgrade"
     if old[0] != new[0]:
         return "major version"
@@ -110,16 +110,16 @@ def _keeps_bundled(old: Tag, new: Tag) -> bool:
 
 
 def is_unreadable(old: StoreVersion, new: StoreVersion) -> bool:
-    """Return whether the new server is documented to refuse the data that the old one wrote."""
+    """Return whether the new server is documented to reject the data that the old one wrote."""
     written_by = old.tag.version
     # A team may number its own image as it likes.
     if not (written_by and old.image.is_from_vendor and new.image.is_from_vendor):
         return False
-    return any(_refusals(old.technology, written_by, new.technology, new.tag.version))
+    return any(_rejections(old.technology, written_by, new.technology, new.tag.version))
 
 
-def _refusals(writer: str, written_by: Numbers, reader: str, read_by: Numbers) -> Iterator[bool]:
-    """Yield, for each row of unreadable_data.tsv on such data, whether even the newest such reader refuses it."""
+def _rejections(writer: str, written_by: Numbers, reader: str, read_by: Numbers) -> Iterator[bool]:
+    """Yield, for each row of unreadable_data.tsv on such data, whether even the newest such reader rejects it."""
     oldest_writer = (*written_by, 0, 0)
     for row_writer, since, row_reader, below, _ in rows_of("unreadable_data.tsv"):
         if (row_writer, row_reader) != (writer, reader) or oldest_writer < numbers_of(since):

@@ -30,7 +30,7 @@ def store_destroyed(change: Change[Object | Resource] | EditedField, revisions: 
       attribute counts if its default is known
     - a PersistentVolumeClaim, StatefulSet or Compose data mount whose name, namespace or host folder changes
     - a datastore or broker that switches to a new, empty PersistentVolumeClaim
-    - a new image or version that is documented to refuse the data on its volume, such as an older Elasticsearch
+    - a new image or version that is documented to reject the data on its volume, such as an older Elasticsearch
     - a new image that keeps its data outside the mounted volume, or another `subPath` on the data mount
     - a disk that shrinks
     - in a manifest, a new `partition_key` on a table whose key can't be changed, or another edit that replaces a

@@ -11,12 +11,12 @@ from archlint.production.certainty import is_certain
 from archlint.production.changes import Revisions
 from archlint.production.findings import FileFinding
 from archlint.production.parts import Part
-from archlint.production.servers import Server, ServerChange, refuses_used_folder
+from archlint.production.servers import Server, ServerChange, may_never_have_started
 from archlint.production.store_versions import is_unreadable
 
 
 def stranded_data_findings(change: ServerChange, revisions: Revisions) -> Iterator[FileFinding]:
-    """Yield a finding if the server refuses its data, keeps it off its volume, or mounts another folder of that."""
+    """Yield a finding if the server rejects its data, keeps it off its volume, or mounts another folder of that."""
     old = change.old
     new = change.new
     if old.storage.place is None:
@@ -49,7 +49,7 @@ def _mounts_other_folder(change: ServerChange) -> bool:
     """Return whether another `subPath` certainly hides the data that the server had."""
     old = change.old.storage
     new = change.new.storage
-    if old.place is None or new.place in (None, old.place) or refuses_used_folder(change.old):
+    if old.place is None or new.place in (None, old.place) or may_never_have_started(change.old):
         return False
     return any(
         target == old.target and is_certain(before) and is_certain(after) and differs(before, after)

@@ -1,4 +1,4 @@
-"""Which new images and versions of a store are known to be safe, and which are known to refuse its data."""
+"""Which new images and versions of a store are known to be safe, and which are known to reject its data."""
 
 from __future__ import annotations
 
@@ -130,7 +130,7 @@ def test_the_doubt_about_a_managed_engine(engine, old, new, doubt):
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "is_refused"),
+    ("old", "new", "is_rejected"),
     [
         ("elasticsearch:8.17.1", "elasticsearch:8.17.0", True),
         ("bitnami/elasticsearch:8", "bitnami/elasticsearch:8.15.0", False),
@@ -148,8 +148,8 @@ def test_the_doubt_about_a_managed_engine(engine, old, new, doubt):
         ("redis:7.2", "valkey/valkey:8", False),
     ],
 )
-def test_only_a_certain_refusal_counts(old, new, is_refused):
-    assert is_unreadable(version_of(old), version_of(new)) is is_refused
+def test_only_a_certain_rejection_counts(old, new, is_rejected):
+    assert is_unreadable(version_of(old), version_of(new)) is is_rejected
 
 
 def test_the_tables_name_known_technologies_and_their_sources():

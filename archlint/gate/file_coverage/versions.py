@@ -123,8 +123,10 @@ def may_harm_datastore(edit: ValueEdit, charts: ChartVersions) -> bool:
         return False
     technologies = sorted(filter(None, map(engine_named, words))) or sorted(words)
     old, new = (StoreVersion(technologies[0], image) for image in _images_of(edit))
+    if edit.is_added and not new.tag.version:  # such as `latest`, or only a digest
+        return True
     # A name such as `queue` or `kafka-to-s3` may be that of a team's own program, whose tags are commits.
-    is_own_build = not kind_of_technology(name) and not (old.tag.version or new.tag.version or edit.is_added)
+    is_own_build = not kind_of_technology(name) and not (old.tag.version or new.tag.version)
     return not is_own_build and doubt_about(old, new) is not None
 
 

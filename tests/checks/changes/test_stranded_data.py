@@ -96,7 +96,36 @@ def cron_job() -> dict[str, str]:
     )
 
 
+def release(name: str, values: str) -> dict[str, str]:
+    source = "sourceRef: {kind: HelmRepository, name: bitnami}"
+    spec = f"chart: {{spec: {{chart: {name}, version: 16.0.0, {source}}}}}\n  values: {{{values}}}"
+    return objects(item("HelmRelease", spec, "helm.toolkit.fluxcd.io/v2"))
+
+
+def two_clusters(image: str) -> dict[str, str]:
+    images = {"eu": "redis:7.4", "us": image}
+    return {f"clusters/prod-{region}/mail.yaml": pods(images[region])["k8s/mail.yaml"] for region in images}
+
+
+def members(second: str) -> dict[str, str]:
+    nodes = (
+        f"  es0{number}:\n    image: elasticsearch:{tag}\n    restart: always\n    volumes: ['data{number}:{ES}']\n"
+        f"    environment: {{cluster.name: shop, discovery.seed_hosts: 'es01,es02'}}\n"
+        for number, tag in ((1, "8.19.1"), (2, second))
+    )
+    return {"compose.prod.yaml": f"services:\n{''.join(nodes)}volumes: {{data1: {{}}, data2: {{}}}}\n"}
+
+
 BLOCKED = {
+    "one member of a cluster": ("CHG001", members("<8.19.1|8.19.0>")),
+    "in a second cluster": ("CHG001", two_clusters("redis:<7.4|7.2>")),
+    "a subpath in Compose": (
+        "CHG001",
+        compose(
+            "volumes: [{type: volume, source: data, target: /data, volume: {subpath: <a|b>}}]\nvolumes: {data: {}}",
+            "redis:7.4",
+        ),
+    ),
     "an older Elasticsearch": ("CHG001", service("elasticsearch:<8.17.0|8.15.0>", ES)),
     "an older RDB version": ("CHG001", pods("redis:<8.0|6.2>")),
     "through .env": ("CHG001", service("redis:${TAG}") | {".env": "TAG=<7.4|7.2>\n"}),
@@ -117,6 +146,10 @@ BLOCKED = {
     "a broker's host folder": ("CHG001", compose("volumes: ['/srv/<a|b>:/var/lib/rabbitmq']", "rabbitmq:4.1")),
 }
 INCOMPLETE = {
+    "a remote chart's tag": release("redis", "image: {tag: <7.4.1|7.2.4>}"),
+    "a remote chart's first tag": release("postgresql", "<|image: {tag: 17.2.0}>"),
+    "a remote chart's repository": release("postgresql", "<|image: {repository: postgres}>"),
+    "a repackaged image": pods("percona/percona-xtradb-cluster:<8.0.36|8.4.0>"),
     "a major version": service("postgres:<16|17>", PG),
     "18 with its own PGDATA": service("postgres:<17|18>", PG, f"environment: {{PGDATA: {PG}}}"),
     "the revert of a major version": pods("postgres:<17|16>", PG),
@@ -145,6 +178,9 @@ INCOMPLETE = {
     "a global cluster": managed("aws_rds_global_cluster", 'engine_version = "<15.4|16.4>"'),
 }
 PASSED = {
+    "a remote chart's copy of its image": release("redis", "<|image: {repository: bitnamilegacy/redis}>"),
+    "a remote chart's patch": release("redis", "image: {repository: bitnamilegacy/redis, tag: <7.4.1|7.4.2>}"),
+    "a program named after a store": pods("acme/kafka-to-s3:<2.0|1.0>"),
     "a minor upgrade": service("postgres:<17|17.6@sha256:aa>", PG),
     "a mirror": pods("<|mirror.example.org/library/>postgres:17", PG),
     "the copy of a withdrawn image": service("bitnami<|legacy>/postgresql:17.6.0", "/bitnami/postgresql"),
@@ -158,7 +194,7 @@ PASSED = {
     "a one-off ECS task": task("postgres:<16|17>", 'command = ["psql"],'),
     "a chart's minor upgrade": chart("<7.2|7.4>"),
     "CloudNativePG": cnpg("<16.4|16.6>"),
-    "ECK": eck("<8.15.0|8.17.0>"),
+    "ECK": eck("<8.17.0|8.19.0>"),
     "Kamal": kamal("mysql:<8.0.36|8.0.40>"),
     "an RDS module": rds_module("<8.0.36|8.0.40>"),
     "CloudFormation": stack("<10.6.18|10.6.20>"),

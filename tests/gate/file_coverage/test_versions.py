@@ -242,6 +242,7 @@ def test_a_datastores_major_version_is_no_routine_image_tag(gate, chart, values,
         ("wiki", "image: {tag: v1.8.2}", True),
         ("wiki", "redis: {image: {tag: 7.2.4}}", False),
         ("couchdb", "image: {tag: 3.3.3}", False),
+        ("couchdb", "image: {tag: latest}", False),
         ("postgresql", "image: {tag: 17.2.0}", False),
     ],
 )

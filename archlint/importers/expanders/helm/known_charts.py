@@ -8,12 +8,13 @@ from collections.abc import Iterator
 from archlint.analysis.operations.support import withdrawn_chart
 from archlint.importers.expanders.helm.chart import major_of
 from archlint.importers.expanders.helm.chart_marks import charts_named, mark_workloads, stated_at
-from archlint.importers.expanders.helm.elsewhere import pod_template, services, workload_with_scaling
+from archlint.importers.expanders.helm.elsewhere import image_of, pod_template, services, workload_with_scaling
 from archlint.importers.expanders.helm.release import Release
 from archlint.importers.expanders.helm.values import COUNTS, flag_of, is_off, layered, stated
 from archlint.importers.reading.expanded import placed
 from archlint.knowledge.generated.known_signs import CHARTS
 from archlint.knowledge.technology import ChartFacts, ChartLayout
+from archlint.production.charts import CHOSEN_IMAGE
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part
 
 _KEY = re.compile(r"\{([\w.]+)\}")
@@ -141,6 +142,8 @@ class _Installation:
         pod_fields = {"volumes": volumes} if volumes else {}
 
         container_fields: dict[str, object] = {}
+        if (image := image_of(self._explicit_value("image"))).text():
+            container_fields[CHOSEN_IMAGE] = image
         flags = stated(section, "extraFlags")
         if self._is_catalogued_chart and flags.value:
             container_fields["args"] = flags if flags.is_list else [flags]

@@ -7,6 +7,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
+from archlint.analysis.replication.counts import DATA_SECTIONS
 from archlint.common.name_words import words_of_name
 from archlint.importers.drafting.data_paths import storage_of
 from archlint.importers.drafting.lone_copies import runs_a_script
@@ -15,15 +16,13 @@ from archlint.knowledge.words import word_set
 from archlint.production.dumps import ENGINES_OF_TOOL
 from archlint.production.images import image_of
 from archlint.production.parts import UNKNOWN_TEXT, Part
-from archlint.production.programs import Program
+from archlint.production.programs import Program, image_name
 from archlint.production.servers import DataMount, Server
 from archlint.production.store_versions import StoreVersion, engine_named
 from archlint.production.values import Link
 
 Drafted = Mapping[str, Any]
 """The fields of a datastore, cache or broker in the draft."""
-
-_DATA_SECTIONS = ("datastores", "caches", "brokers")
 
 
 def text_of(part: Part) -> str:
@@ -43,10 +42,20 @@ def server_of(
     """Return the server of a container, without its storage. `known` is the technology that the container shows."""
     # The tag `*` is that of a remote chart's own image.
     reference = text_of(image).replace("*", UNKNOWN_TEXT)
-    if known is not None and known.section in _DATA_SECTIONS:
+    known = known or _repackaged(reference)
+    if known is not None and known.section in DATA_SECTIONS:
         return Server(name, keys, image, StoreVersion(engine_named(known.slug), image_of(reference)))
     version = StoreVersion(technology_of(drafted or {}), image_of(reference))
     return Server(name, keys, image, version, is_store=drafted is not None)
+
+
+def _repackaged(image: str) -> KnownTechnology | None:
+    """Return the technology of an image that is named after a known one, such as `mongodb-sharded`, or None."""
+    words = image_name(image).split("-")
+    if len(words) == 1 or of_image(image):
+        return None
+    technologies = [of_image(word) for word in words if word not in word_set("packaging of a datastore")]
+    return technologies[-1] if technologies and all(technologies) else None
 
 
 def with_storage(

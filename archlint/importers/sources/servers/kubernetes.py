@@ -12,6 +12,7 @@ from archlint.importers.sources.kubernetes.programs import is_temporary, program
 from archlint.importers.sources.kubernetes.recognition import recognise_technology
 from archlint.importers.sources.servers.containers import Drafted, server_of, technology_of, text_of, with_storage
 from archlint.production.certainty import is_certain, is_whole
+from archlint.production.charts import CHOSEN_IMAGE
 from archlint.production.containers import main_of
 from archlint.production.images import Image, image_of
 from archlint.production.model import Production
@@ -55,7 +56,7 @@ def _containers(item: Object, drafted: Drafted | None, production: Production) -
     containers += (init for init in pod["initContainers"].each() if init["restartPolicy"].text() == "Always")
     for container in containers:
         name = container["name"].text()
-        image = container["image"]
+        image = container[CHOSEN_IMAGE] if container[CHOSEN_IMAGE].text() else container["image"]
         runs = recognise_technology(container, image.text() or "")
         is_main = name == main_name
         keys = (*path, "containers", "image")

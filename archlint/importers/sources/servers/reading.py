@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import Any
 
+from archlint.analysis.replication.counts import DATA_SECTIONS
 from archlint.production.identity import COMPOSE, Address
 from archlint.production.inputs import Inputs
 from archlint.production.model import Production
@@ -19,8 +20,6 @@ lazy from archlint.production.parts import Origin
 lazy from archlint.production.programs import Program
 lazy from archlint.production.servers import Server
 
-_DATA_SECTIONS = ("datastores", "caches", "brokers")
-
 
 class ServerReader:
     """Reads the servers of one revision. `draft` is its drafted manifest, and `addresses` those of its components."""
@@ -28,7 +27,7 @@ class ServerReader:
     def __init__(self, production: Production, draft: Mapping[str, Any], addresses: Mapping[str, Address]) -> None:
         self._production = production
         self._jobs = draft.get("jobs") or {}
-        self._stores = {name: store for key in _DATA_SECTIONS for name, store in (draft.get(key) or {}).items()}
+        self._stores = {name: store for key in DATA_SECTIONS for name, store in (draft.get(key) or {}).items()}
         self._stores_by_address = {addresses[name]: store for name, store in self._stores.items() if name in addresses}
 
     def servers_of(self, thing: Object | Resource | Inputs) -> list[Server]:
