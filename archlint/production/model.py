@@ -107,6 +107,7 @@ class Production(Struct):
     _tracers: dict[Address, Callable[[], Provenance]] = field(default_factory=dict)
     _mesh_rules: list[Object] = field(default_factory=list)
     _data_directories: list[DataDirectory] = field(default_factory=list)
+    _member_programs: list[Program] = field(default_factory=list)
     _assumed_names: set[str] = field(default_factory=set)
     with_scheduler_code: set[str] = field(default_factory=set)
     """The components whose source uses a library for scheduled tasks."""
@@ -226,6 +227,11 @@ def tracers_of(production: Production) -> dict[Address, Callable[[], Provenance]
 def data_directories_of(production: Production) -> list[DataDirectory]:
     """Return the data directories of database servers, which importers add. They are not in the plugin API."""
     return production._data_directories
+
+
+def member_programs_of(production: Production) -> list[Program]:
+    """Return the programs of a Compose cluster's further members, which `programs` lacks. Its importer adds them."""
+    return production._member_programs
 
 
 def mesh_rules_of(production: Production) -> list[Object]:

@@ -178,7 +178,7 @@ INCOMPLETE = {
     "a global cluster": managed("aws_rds_global_cluster", 'engine_version = "<15.4|16.4>"'),
 }
 PASSED = {
-    "a remote chart's copy of its image": release("redis", "<|image: {repository: bitnamilegacy/redis}>"),
+    "a remote chart's copy of its image": release("redis", "image: {repository: bitnami<|legacy>/redis}"),
     "a remote chart's patch": release("redis", "image: {repository: bitnamilegacy/redis, tag: <7.4.1|7.4.2>}"),
     "a program named after a store": pods("acme/kafka-to-s3:<2.0|1.0>"),
     "a minor upgrade": service("postgres:<17|17.6@sha256:aa>", PG),

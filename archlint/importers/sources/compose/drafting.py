@@ -48,7 +48,7 @@ from archlint.importers.sources.compose.proxies import labels_behind_proxy, prox
 from archlint.importers.sources.compose.recognition import HOLDS_DATA, Kind, kind_of
 from archlint.importers.sources.compose.service import Service
 from archlint.production.identity import COMPOSE, Address
-from archlint.production.model import data_directories_of
+from archlint.production.model import data_directories_of, member_programs_of
 from archlint.production.parts import Origin
 from archlint.production.programs import Program
 
@@ -153,7 +153,10 @@ class ComposeDrafter:
             component = self._components[self._cluster_key(key)]
             if component.section in HOLDS_DATA:
                 address = Address(COMPOSE, self._scope, "service", key)
-                if data := data_directory_of(component, service, self._program(key, directory), address):
+                program = self._program(key, directory)
+                if key not in self._components:
+                    member_programs_of(self._draft.production).append(program)
+                if data := data_directory_of(component, service, program, address):
                     data_directories_of(self._draft.production).append(data)
 
     def _program(self, key: str, directory: HostDirectory) -> Program:

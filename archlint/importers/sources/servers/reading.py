@@ -9,7 +9,7 @@ from typing import Any
 from archlint.analysis.replication.counts import DATA_SECTIONS
 from archlint.production.identity import COMPOSE, Address
 from archlint.production.inputs import Inputs
-from archlint.production.model import Production
+from archlint.production.model import Production, member_programs_of
 from archlint.production.objects import Object
 from archlint.production.resources import Resource
 lazy from archlint.importers.sources.servers.cloud import servers_of_resource
@@ -45,4 +45,5 @@ class ServerReader:
     @cached_property
     def _programs(self) -> dict[Origin, Program]:
         # The members of a cluster are one component, so only the place tells their programs apart.
-        return {program.origin: program for program in self._production.programs}
+        programs = (*self._production.programs, *member_programs_of(self._production))
+        return {program.origin: program for program in programs}
