@@ -20,7 +20,7 @@ from archlint.production.resources import Resource
 from archlint.production.traffic import TrafficChange
 from archlint.production.values import plain
 lazy from archlint.production.dumps import BackupJob, backup_jobs
-lazy from archlint.production.server_changes import changed_servers
+lazy from archlint.production.server_changes import Thing, changed_servers
 lazy from archlint.production.servers import ServerChange
 lazy from archlint.production.workloads import Workload
 
@@ -309,7 +309,7 @@ class Revisions:
 
     @cached_property
     def _server_changes(self) -> list[ServerChange]:
-        pairs = (*compared_objects(self), *compared_resources(self), *compared_inputs(self))
+        pairs: list[tuple[Thing, Thing]] = [*compared_objects(self), *compared_resources(self), *compared_inputs(self)]
         return list(changed_servers(pairs, self.before, self.after))
 
     @cached_property

@@ -38,7 +38,7 @@ def servers_of_resource(resource: Resource) -> list[Server]:
         return list(_task_containers(resource))
     if engine := _managed_engine(resource):
         return [engine]
-    # The containers of a job end.
+    # A job only uses a store's image as a client.
     return [] if resource.type.endswith("_job") else list(nested_servers(resource.body.part))
 
 

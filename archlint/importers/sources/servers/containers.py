@@ -62,7 +62,7 @@ def with_storage(
     server: Server, program: Program, mounts: Mapping[str, DataMount], *, is_sidecar: bool = False
 ) -> Server:
     """Return a store's server with its storage, or as no store if it only borrows the image for a task."""
-    if _is_task(server.name or program.component, program, is_sidecar=is_sidecar):
+    if _is_task(server.name, program, is_sidecar=is_sidecar):
         return replace(server, is_store=False)
     return replace(server, storage=storage_of(server.version, program, mounts))
 
@@ -72,8 +72,9 @@ def _is_task(name: str, program: Program, *, is_sidecar: bool) -> bool:
     if program.ports or not runs_a_script(program):
         return False
     words = " ".join(word.text for word in (*(program.entrypoint or ()), *(program.command or ()))).split()
-    names = words_of_name(f"{name} {program.component}")
-    is_named = not word_set("beside a datastore").isdisjoint(names)
+    # Only a last word counts: `db-backup` is a task, but `api-db` isn't.
+    last_words = (word for text in (name, program.component) for word in words_of_name(text)[-1:])
+    is_named = not word_set("beside a datastore").isdisjoint(last_words)
     return is_sidecar or is_named or any(word in ENGINES_OF_TOOL for word in words)
 
 
