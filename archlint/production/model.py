@@ -135,6 +135,7 @@ class Production(Struct):
     _mesh_rules: list[Object] = field(default_factory=list)
     _hooks: list[Object] = field(default_factory=list)
     _data_directories: list[DataDirectory] = field(default_factory=list)
+    _member_programs: list[Program] = field(default_factory=list)
     _assumed_names: set[str] = field(default_factory=set)
     with_scheduler_code: set[str] = field(default_factory=set)
     """The components whose source uses a library for scheduled tasks."""
@@ -269,6 +270,11 @@ def data_directories_of(production: Production) -> list[DataDirectory]:
 def settings_owners_of(production: Production) -> list[SettingsOwner]:
     """Return what has application settings, which importers add. It is not in the plugin API."""
     return production._settings_owners
+
+
+def member_programs_of(production: Production) -> list[Program]:
+    """Return the programs of a Compose cluster's further members, which `programs` lacks. Its importer adds them."""
+    return production._member_programs
 
 
 def mesh_rules_of(production: Production) -> list[Object]:
