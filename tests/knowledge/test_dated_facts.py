@@ -42,6 +42,7 @@ def test_a_major_version_ends_with_its_last_release_and_only_if_all_have_an_end(
     assert support_of("mongodb", "", (4,)).end == support_of("mongodb", "", (4, 4, 1)).end
     assert support_of("mongodb", "", (4, 0)).end < support_of("mongodb", "", (4,)).end
     assert support_of("mongodb", "", (99,)) is None
+    assert support_of("elasticsearch", "", (8, 15, 3)).end == support_of("elasticsearch", "", (8, 16)).end
 
 
 def test_the_tool_writes_a_row_for_each_known_end():

@@ -72,7 +72,12 @@ def support_of(technology: str, engine: str = "", release: Release = ()) -> Supp
     # Compare only the version parts that both releases have.
     if release[: len(oldest_release)] < oldest_release[: len(release)]:
         return oldest_support
-    return next((support for version, support in rows if release[: len(version)] == version), None)
+    for version, support in rows:
+        # An unlisted minor version ended no later than the next listed one, which comes before its major's row.
+        is_earlier_minor = len(release) >= len(version) > 1 and release[0] == version[0] and release < version
+        if release[: len(version)] == version or is_earlier_minor:
+            return support
+    return None
 
 
 def later_versions(support: Support) -> dict[str, datetime.date]:
