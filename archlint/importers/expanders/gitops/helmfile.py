@@ -8,6 +8,7 @@ from functools import partial
 
 from archlint.files.paths import with_slashes
 from archlint.importers.expanders.gitops.cluster import Cluster
+from archlint.importers.expanders.gitops.substitution import parse_scalar
 from archlint.importers.expanders.gitops.values import assignments
 from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.helm.chart_marks import charts_named
@@ -334,6 +335,8 @@ class _Helmfile:
         for key in ("set", "setString", "setTemplate"):
             for entry in release[key].each():
                 value = entry.first("value", "values") or entry.with_value(UNKNOWN)
+                if (text := value.text()) is not None:  # helmfile passes it as text, to `--set` or `--set-string`
+                    value = value.with_value(text if key == "setString" else parse_scalar(text))
                 settings.append((entry["name"].text() or "", value))
         return layers + assignments(settings)
 

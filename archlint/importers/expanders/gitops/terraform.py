@@ -145,7 +145,9 @@ def _values(body: Part) -> Iterator[Part]:
             value = entry["value"]
             if key == "set_sensitive":
                 value = value.with_value(UNKNOWN)
-            elif key == "set" and isinstance(value.value, str) and entry["type"].text() != "string":
+            elif key == "set_string" or entry["type"].text() == "string":
+                value = value.with_value(value.text() or value.value)
+            elif key == "set" and isinstance(value.value, str):
                 value = value.with_value(parse_scalar(value.value))
             if name is not None:
                 pairs.append((name, value))

@@ -10,6 +10,7 @@ from archlint.importers.expanders.kustomize.editing import with_entry, with_item
 from archlint.importers.reading.rewritten import embedded
 from archlint.production.parts import UNKNOWN, Part, SourceError
 
+_LIST = re.compile(r'\{([^{}"]*)\}')
 _STEP = re.compile(r"\[\d{1,2}\]|(?:\\\.|[^.\[])+")
 
 
@@ -36,10 +37,21 @@ def assignments(pairs: Iterable[tuple[str, Part]]) -> list[Part]:
     return [values] if values is not None and values.is_mapping else []
 
 
+def _as_set_reads(value: Part) -> Part:
+    """Return a value with the type that `--set` gives it: it has integers and lists such as `{a,b}`, but no floats."""
+    if type(value.value) is int:
+        return value.with_value(SetInteger(value.value))
+    if isinstance(value.value, float):
+        return value.with_value(value.text())
+    if isinstance(value.value, str) and (items := _LIST.fullmatch(value.value)):
+        return with_items(value, [value.with_value(item) for item in items[1].split(",") if item])
+    return value
+
+
 def _with_value_at(holder: Part, steps: Sequence[str], value: Part) -> Part:
     """Return a copy of `holder` with `value` set at the path `steps`, which has keys and indexes such as `[0]`."""
     if not steps:
-        return value.with_value(SetInteger(value.value)) if type(value.value) is int else value
+        return _as_set_reads(value)
     if not steps[0].startswith("["):
         key = steps[0].replace("\\.", ".")
         return with_entry(holder, key, _with_value_at(holder[key] or value.with_value(None), steps[1:], value))

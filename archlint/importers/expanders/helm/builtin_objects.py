@@ -10,12 +10,15 @@ from collections.abc import Iterable
 from archlint.importers.expanders.globs import matches_path_glob
 from archlint.importers.expanders.helm.budget import Budget
 from archlint.importers.expanders.helm.chart import Chart
-from archlint.importers.expanders.helm.traced import Table, traced, with_methods
+from archlint.importers.expanders.helm.traced import MISSING, Table, traced, with_methods, with_zero
 from archlint.importers.expanders.helm.yaml_text import to_yaml
-from archlint.production.parts import UNKNOWN_TEXT
+from archlint.production.objects import texts_of
+from archlint.production.parts import UNKNOWN_TEXT, Part
 
 _VERSION = {"Version": "v1.33.0", "GitVersion": "v1.33.0", "Major": "1", "Minor": "33"}
 _BUILT_IN = re.compile(r"[a-z]+|[a-z.]+\.k8s\.io")
+_TEXTS_OF_CHART = ("AppVersion", "Condition", "Description", "Home", "Icon", "KubeVersion", "Tags", "Type", "Version")
+_LISTS_OF_CHART = ("Dependencies", "Keywords", "Maintainers", "Sources")
 _NO_FILES = ("templates/", "charts/")
 _MAX_PATTERN = 200
 _STEPS_OF_FILE = 100
@@ -24,8 +27,8 @@ _STEPS_OF_FILE = 100
 def capabilities() -> dict[str, object]:
     """Return the `.Capabilities` object: the versions of Kubernetes and Helm, and the APIs of a current cluster."""
     return {
-        "KubeVersion": dict(_VERSION),
-        "HelmVersion": {"Version": "v3.18.0"},
+        "KubeVersion": with_zero(_VERSION, MISSING),
+        "HelmVersion": with_zero({"Version": "v3.18.0"}, MISSING),
         "APIVersions": with_methods({}, Has=_is_served),
     }
 
@@ -42,8 +45,28 @@ def _is_served(api: str) -> bool:
 def metadata(chart: Chart, name: str) -> dict[str, object]:
     """Return the `.Chart` object of a chart that is installed under this name."""
     # Its texts have no origin: nobody changes the name of a chart to fix a workload.
-    fields = {key[:1].upper() + key[1:]: part.text() or traced(part) for key, part in chart.metadata.items()}
-    return {"AppVersion": "", "Version": "", **fields, "Name": name, "APIVersion": fields.get("ApiVersion")}
+    fields = _struct_fields(chart.metadata)
+    defaults = dict.fromkeys(_TEXTS_OF_CHART, "") | {key: [] for key in _LISTS_OF_CHART}
+    annotations = with_zero(texts_of(chart.metadata["annotations"]), "")
+    return {
+        **defaults,
+        **fields,
+        "Name": name,
+        "APIVersion": fields.get("ApiVersion", "v1"),
+        "Annotations": annotations,
+    }
+
+
+def _struct_fields(mapping: Part) -> dict[str, object]:
+    """Return the entries of a mapping that aren't null, named as the fields of a Go struct."""
+    fields: dict[str, object] = {}
+    for key, part in mapping.items():
+        name = key[:1].upper() + key[1:]
+        if part.is_list:
+            fields[name] = [item.text() or with_zero(_struct_fields(item), MISSING) for item in part.each()]
+        elif part.value is not None:
+            fields[name] = part.text() or traced(part)
+    return fields
 
 
 def text_of(chart: Chart, name: str) -> str:

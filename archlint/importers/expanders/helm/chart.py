@@ -27,10 +27,11 @@ CHART = "Helm chart"
 VALUES = "Helm values file"
 VALUES_ADVICE = "put the missing values in a file in the chart's folder, and pass it with `--values` or `from.values`"
 RENDER_ADVICE = "pass the output of `helm template` to `--from kubernetes` in a separate run"
+SCHEMA = "values.schema.json"
 _MAX_PACKED_DEPTH = 5
 _MAX_IGNORED = 200
 _VALUES_OF_REPOSITORY = 400_000
-_READ_BY_HELM = (".helmignore", "Chart.", "requirements.", "values.yaml", "templates/", "crds/", "files/")
+_READ_BY_HELM = (".helmignore", "Chart.", "requirements.", "values.yaml", SCHEMA, "templates/", "crds/", "files/")
 _HOLDS_TEMPLATES = re.compile(r"templates|charts(/[^/]+)?")
 _MAJOR = re.compile(r"[~^=v ]{0,3}(\d{1,9})")
 
@@ -298,10 +299,9 @@ class Chart:
 
     @cached_property
     def loaded(self) -> list[str]:
-        """Return the templates without `NOTES.txt`, in the order in which Helm loads them."""
+        """Return the templates in the order in which Helm loads them."""
         # The order matters, because templates replace definitions and change values.
-        names = (name for name in self.templates if not name.endswith("NOTES.txt"))
-        return sorted(names, key=lambda name: (name.count("/"), name), reverse=True)
+        return sorted(self.templates, key=lambda name: (name.count("/"), name), reverse=True)
 
     @cached_property
     def dependencies(self) -> tuple[Dependency, ...]:

@@ -15,6 +15,15 @@ from archlint.importers.expanders.helm.budget import CHARACTERS_IN_STEP, Budget
 from archlint.importers.expanders.helm.conditions import either, has_objects, hidden_safeguards, output_of
 from archlint.importers.expanders.helm.functions import entry_of, printed
 from archlint.importers.expanders.helm.gotpl_library import nodes, number
+from archlint.importers.expanders.helm.signatures import (
+    VALUE_CHECKS,
+    Argument,
+    noun_of,
+    stop_for_argument,
+    typed_parameters,
+    wrong_value,
+)
+from archlint.importers.expanders.helm.stops import Cause, HelmStop
 from archlint.importers.expanders.helm.traced import (
     GAP,
     MISSING,
@@ -30,14 +39,6 @@ from archlint.importers.expanders.helm.traced import (
 from archlint.production.parts import UNKNOWN_TEXT, Part, SourceFile
 
 
-class HelmStop(Struct, frozen=True):
-    """Why Helm would stop. `key` is the missing value, if known. `message` is the chart's own, and is never shown."""
-
-    reason: str
-    key: str = ""
-    message: str = ""
-
-
 class Host(Protocol):
     budget: Budget
     guesses: int
@@ -46,8 +47,10 @@ class Host(Protocol):
     """The texts with objects that were printed under such conditions."""
     hidden: list[Part]
     """The template lines and values of safeguards that such conditions hide."""
+    unseen_defaults: int
+    """How many reads may have missed a default of a dependency that is not in the repository."""
 
-    def stop(self, stop: HelmStop) -> None:
+    def stop(self, stop: HelmStop | None) -> None:
         """Record that Helm would stop here. Rendering continues, because the pipeline may give what is missing."""
 
     def call(self, name: str, arguments: list[Any]) -> object: ...
@@ -74,6 +77,8 @@ Statement = Callable[[Frame, Any], str | None]
 
 _MAX_GUESSES = 4
 """Inside more than this many undecided conditions, only the likely branch is run."""
+_METHODS_OF_VALUES = frozenset({"AsMap", "Encode", "PathValue", "Table", "YAML"})
+_NOT_A_FUNCTION = HelmStop("passes arguments to something that isn't a function", Cause.TEMPLATE)
 _KEY = re.compile(r"[\w./-]{1,300}(?=:)")
 
 
@@ -110,6 +115,9 @@ class Compiler:
         self._lines = lines
         self._scope = {"$": 0}
         self._variable_count = 1
+        self._item_variables: set[int] = set()
+        """The variables that hold the item of a loop."""
+        self._is_dot_an_item = False
 
     def block(self, body: nodes.ListNode | None) -> Statement:
         """Compile a list of nodes into one statement, with its own scope of variables."""
@@ -175,7 +183,11 @@ class Compiler:
         collection = self._compile_pipeline(node.pipeline)
         # Reversed to (item, key), because a single variable gets the item.
         variables = self._declare_variables(node.pipeline)[::-1]
+        self._item_variables.update(variables[:1])
+        was_dot_an_item = self._is_dot_an_item
+        self._is_dot_an_item = True
         body = self.block(node.body)
+        self._is_dot_an_item = was_dot_an_item
         otherwise = self.block(node.else_body)
 
         def run(frame: Frame, dot: object) -> str | None:
@@ -185,6 +197,8 @@ class Compiler:
                 frame.variables.update(dict.fromkeys(variables, items))
                 _run_both(frame, partial(body, frame, items), partial(otherwise, frame, dot))
                 return None
+            if items is not None and not isinstance(items, dict | list):
+                frame.host.stop(_stop_for_range(items, node.pipeline))
             entries = _range_entries(items, frame.host.budget)
             start = frame.host.budget.left
             for turn, (key, item) in enumerate(entries):
@@ -210,6 +224,7 @@ class Compiler:
         variables = self._declare_variables(pipeline)
         if not variables:
             return expression
+        self._item_variables.difference_update(variables)
 
         def run(frame: Frame, dot: object) -> object:
             """Evaluate the pipeline, store its value in the variable, and return it."""
@@ -225,33 +240,59 @@ class Compiler:
         for command in pipeline.commands:
             first, *rest = command.arguments
             arguments = [*map(self._compile_term, rest), *piped]
-            if isinstance(first, nodes.IdentifierNode) and first.name == "required" and len(arguments) == 2:
-                # The value is the second argument, as in `required MESSAGE .x`, or is piped in: `.x | required
-                # MESSAGE`.
-                message, value = arguments
-                value_node = rest[-1] if len(rest) > 1 else pipeline.commands[0].arguments[-1]
-                arguments = [message, _checked_as_required(message, value, value_node)]
-            piped = [self._compile_term(first, arguments)]
+            if isinstance(first, nodes.IdentifierNode):
+                # The last term of `.x | upper` or `default "a" .x | upper` names what is piped.
+                piped_term = pipeline.commands[0].arguments[-1] if piped else None
+                piped = [_call_expression(first.name, arguments, _Terms(rest, piped_term))]
+            elif arguments and not getattr(first, "fields", ()):
+                piped = [_stopping(_NOT_A_FUNCTION, self._compile_term(first))]
+            else:
+                piped = [self._compile_term(first, arguments)]
         return piped[0]
 
     def _compile_term(self, node: nodes.TermNode, arguments: Sequence[Expression] = ()) -> Expression:
-        """Compile a function call, field access, variable or literal, with these arguments, into an expression."""
+        """Compile a field access with these arguments, a variable, a literal or a bare function into an expression."""
         if isinstance(node, nodes.IdentifierNode):
-            return _call_expression(node.name, arguments)
-        if isinstance(node, nodes.DotNode | nodes.FieldNode):
-            return _field_expression(
-                lambda _, dot: dot, node.fields if isinstance(node, nodes.FieldNode) else (), arguments
-            )
+            return _call_expression(node.name, (), _Terms((), None))
+        if isinstance(node, nodes.DotNode):
+            return _dot
+        if isinstance(node, nodes.FieldNode):
+            return _field_expression(_dot, node.fields, arguments, is_of_item=self._is_dot_an_item)
         if isinstance(node, nodes.VariableNode):
-            variable_number = self._scope.get(node.name, -1)
-            return _field_expression(lambda frame, _: frame.variables.get(variable_number), node.fields, arguments)
+            variable = self._scope.get(node.name, -1)
+            is_of_item = variable in self._item_variables
+            return _field_expression(
+                lambda frame, _: frame.variables.get(variable), node.fields, arguments, is_of_item=is_of_item
+            )
         if isinstance(node, nodes.ParenthesizedNode):
-            return _field_expression(self._compile_assigning_pipeline(node.pipeline), node.fields, arguments)
+            start = self._compile_assigning_pipeline(node.pipeline)
+            return _field_expression(start, node.fields, arguments, is_of_item=False)
         if isinstance(node, nodes.NumberNode):
             return _constant(number(node.text))
         if isinstance(node, nodes.CharacterNode):
             return _constant(ord(node.value))
         return _constant(node.value if isinstance(node, nodes.StringNode | nodes.BoolNode) else None)
+
+
+class _Terms(Struct, frozen=True):
+    """The arguments of a call as they are written, and the term that starts the pipeline if the call gets one piped."""
+
+    written: Sequence[nodes.TermNode]
+    piped: nodes.TermNode | None
+
+    def described(self) -> list[Argument]:
+        arguments = list(map(_described, self.written))
+        return arguments if self.piped is None else [*arguments, Argument(_described(self.piped).name)]
+
+
+def _described(node: nodes.TermNode) -> Argument:
+    """Return what a stop needs to know of a term: the field or variable that it reads, and how it is written."""
+    path = "".join(f".{field}" for field in getattr(node, "fields", ()))
+    if isinstance(node, nodes.ParenthesizedNode):
+        return Argument(_described(node.pipeline.commands[0].arguments[-1]).name + path)
+    variable = node.name if isinstance(node, nodes.VariableNode) and not path else ""
+    is_literal = isinstance(node, nodes.StringNode | nodes.NumberNode | nodes.BoolNode)
+    return Argument(variable or path, bool(path), is_literal)
 
 
 def _run_both(frame: Frame, likely: Callable[[], object], other: Callable[[], object]) -> None:
@@ -295,19 +336,18 @@ def _merged_output(host: Host, likely: list[str], other: list[str], *, variable_
     return chosen
 
 
-def _checked_as_required(message: Expression, value: Expression, node: nodes.TermNode) -> Expression:
-    """Wrap the value of a `required` call, so that a missing or empty value records that Helm would fail."""
-    name = ".".join(getattr(node, "fields", ()))
-    reason = f"requires `.{name}`, which has no value" if name else "requires a value that is missing"
+def _stopping(stop: HelmStop, expression: Expression) -> Expression:
+    """Return an expression that records a stop of Helm, and then gives what `expression` gives."""
 
     def run(frame: Frame, dot: object) -> object:
-        """Return the value, and report a stop of Helm if it is missing or empty."""
-        result = value(frame, dot)
-        if result is None or result == "":
-            frame.host.stop(HelmStop(reason, name.removeprefix("Values."), str(message(frame, dot))))
-        return result
+        frame.host.stop(stop)
+        return expression(frame, dot)
 
     return run
+
+
+def _dot(_: Frame, dot: object) -> object:
+    return dot
 
 
 def _text_statement(text: TemplateText) -> Statement:
@@ -332,14 +372,25 @@ def _discard(_: object) -> None:
     """Drop a value, so that an assignment's result isn't mistaken for `break` or `continue`."""
 
 
-def _call_expression(name: str, arguments: Sequence[Expression]) -> Expression:
+def _call_expression(name: str, arguments: Sequence[Expression], terms: _Terms) -> Expression:
     """Return an expression that calls the named function. `and` and `or` stop at the deciding argument."""
+    parameters = typed_parameters(name, len(arguments))
+    check = VALUE_CHECKS.get(name) if parameters is not None else None
+    described = terms.described() if check else ()
 
     def call(frame: Frame, dot: object) -> object:
-        """Evaluate all arguments and return the function's result."""
+        """Evaluate all arguments, report those that Helm rejects, and return the function's result."""
+        host = frame.host
         if len(arguments) > 3:
-            frame.host.budget.spend(len(arguments) // 4)
-        return frame.host.call(name, [argument(frame, dot) for argument in arguments])
+            host.budget.spend(len(arguments) // 4)
+        values = [argument(frame, dot) for argument in arguments]
+        for parameter in parameters or ():
+            value = values[parameter.position]
+            if type(value) not in parameter.types:
+                host.stop(stop_for_argument(name, parameter.kind, value, terms.described()[parameter.position]))
+        if check and (stop := check(name, values, described)):
+            host.stop(stop)
+        return host.call(name, values)
 
     def and_or(frame: Frame, dot: object) -> object:
         """Return the result of `and` or `or`, which is undecided if only undecided arguments could decide it."""
@@ -360,13 +411,19 @@ def _call_expression(name: str, arguments: Sequence[Expression]) -> Expression:
             return value
         return undecided(any(undecided_values) if is_or else all(undecided_values))
 
-    return and_or if name in ("and", "or") else call
+    expression = and_or if name in ("and", "or") else call
+    if parameters is None:
+        return _stopping(HelmStop(f"calls `{name}` with the wrong number of arguments", Cause.TEMPLATE), expression)
+    return expression
 
 
-def _field_expression(start: Expression, fields: Sequence[str], arguments: Sequence[Expression]) -> Expression:
+def _field_expression(
+    start: Expression, fields: Sequence[str], arguments: Sequence[Expression], *, is_of_item: bool
+) -> Expression:
     """Return an expression that reads a chain of fields, such as `.a.b`, from the value of `start`.
 
-    It reaches only the keys of mappings and their listed methods, never a Python attribute.
+    It reaches only the keys of mappings and their listed methods, never a Python attribute. With `is_of_item`, `start`
+    is the item of a loop.
     """
     if not fields:
         return start
@@ -376,54 +433,67 @@ def _field_expression(start: Expression, fields: Sequence[str], arguments: Seque
         """Return the value at the end of the fields, and report a stop if Helm would fail on the way."""
         value = start(frame, dot)
         if value is None:
+            # Go allows a field of the nil that a pipeline gives, as in `(.a).b`, but not of a null item.
+            if is_of_item:
+                frame.host.stop(HelmStop(f"reads `.{fields[0]}` from an item that is null", Cause.WRONG_VALUE))
             return None
         frame.lacks_default = False
-        is_from_values = False
         for position, field in numbered:
-            # The common case is a plain key. Helm's `.AsMap` returns the map itself.
-            if isinstance(value, dict) and field in value and field != "AsMap" and not getattr(value, "methods", None):
-                is_from_values = place_of(value) is not None
-                value = value[field]
-                continue
             if not isinstance(value, dict):
-                if is_from_values or field == "Values" or place_of(value) is not None:
-                    _report_field_of_non_map(frame.host, value, fields, position, is_from_values=is_from_values)
+                frame.host.stop(_stop_for_field(value, fields, position))
                 return value if is_unknown(value) else MISSING
-            is_from_values = place_of(value) is not None
-            if isinstance(value, Table) and field in value.methods:
+            is_table = isinstance(value, Table)
+            if is_table and field in value.methods:
                 argument_values = [argument(frame, dot) for argument in arguments] if position == len(fields) else []
-                value = _call_method(value.methods[field], argument_values)
-            elif field != "AsMap":
-                frame.lacks_default = isinstance(value, Table) and value.lacks_defaults
+                value = _call_method(frame.host, field, value.methods[field], argument_values)
+            elif field in _METHODS_OF_VALUES and field not in value:
+                value = value if field == "AsMap" else MISSING
+            elif arguments and position == len(fields) and getattr(value, "zero", None) is None:
+                frame.host.stop(_NOT_A_FUNCTION)
+                value = entry_of(value, field)
+            elif field in value:
+                value = value[field]
+            else:
+                frame.lacks_default = is_table and value.lacks_defaults
+                frame.host.unseen_defaults += frame.lacks_default
                 value = entry_of(value, field)
         return value
 
     return select
 
 
-def _report_field_of_non_map(
-    host: Host, value: object, fields: Sequence[str], position: int, *, is_from_values: bool
-) -> None:
-    """Record Helm's error for reading the field at `position`, counted from 1, of nil or of a known scalar or list.
-
-    Nil only counts if it comes from the chart's values, and isn't their `global` section.
-    """
+def _stop_for_field(value: object, fields: Sequence[str], position: int) -> HelmStop | None:
+    """Return Helm's error for reading the field at `position`, counted from 1, of nil or of a known scalar or list."""
     parent_fields = fields[: position - 1]
+    path = ".".join(fields)
     if value is None:
-        if is_from_values and parent_fields[-1] != "global":
-            reason = f"reads a field of `.{'.'.join(parent_fields)}`, which has no value"
-            host.stop(HelmStop(reason, ".".join(fields).removeprefix("Values.")))
-    elif value and not is_unknown(value):
-        host.stop(HelmStop(f"reads `.{'.'.join(fields[:position])}` from a value that isn't a map"))
+        if parent_fields[-1] == "global":  # Helm adds that section if the chart is installed as a subchart
+            return None
+        reason = f"reads a field of `.{'.'.join(parent_fields)}`, which has no value"
+        return HelmStop(reason, Cause.MISSING_VALUE, path.removeprefix("Values."))
+    if noun := noun_of(value):
+        return wrong_value(f"reads a field of {noun}", value, Argument(f".{path}"))
+    return None
 
 
-def _call_method(method: Callable[..., object], arguments: list[object]) -> object:
+def _stop_for_range(items: object, pipeline: nodes.PipeNode) -> HelmStop | None:
+    """Return Helm's error for a loop over a known scalar. Go only counts up to an integer, with one variable."""
+    noun = noun_of(items)
+    is_count = isinstance(items, int) and not isinstance(items, bool) and len(pipeline.declarations) < 2
+    if noun is None or is_count:
+        return None
+    return wrong_value(f"loops over {noun}", items, Argument(_described(pipeline.commands[0].arguments[-1]).name))
+
+
+def _call_method(host: Host, name: str, method: Callable[..., object], arguments: list[object]) -> object:
     """Return the result of a method such as `.Files.Get`, or MISSING unless it gets the right known texts."""
     if not all(isinstance(argument, str) and not is_unknown(argument) for argument in arguments):
+        host.stop(stop_for_argument(name, "string", arguments[0], Argument()))
         return MISSING
     try:
         return method(*arguments)
     except TypeError:  # too many or too few
+        host.stop(HelmStop(f"calls `{name}` with the wrong number of arguments", Cause.TEMPLATE))
         return MISSING
 
 

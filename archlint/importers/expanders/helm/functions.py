@@ -11,7 +11,7 @@ from urllib.parse import quote_plus
 
 from archlint.importers.expanders.helm.budget import CHARACTERS_IN_STEP, COSTS, STEPS_OF_SEARCH, Budget, LimitError
 from archlint.importers.expanders.helm.conditions import either
-from archlint.importers.expanders.helm.gotpl_library import NIL_ARGUMENT, PURE, SPRIG, result_of, sprintf
+from archlint.importers.expanders.helm.gotpl_library import NIL_ARGUMENT, PURE, result_of, sprintf
 from archlint.importers.expanders.helm.traced import (
     MISSING,
     Fraction,
@@ -24,6 +24,7 @@ from archlint.importers.expanders.helm.traced import (
     place_of,
     text_at,
     undecided,
+    with_zero,
 )
 from archlint.importers.expanders.helm.yaml_text import to_yaml
 from archlint.production.parts import UNKNOWN_TEXT
@@ -52,7 +53,6 @@ _NEEDING_KNOWN_INPUT = frozenset(
     {"int", "int64", "float64", "atoi", "len", "keys", "values", "first", "last", "rest", "pick", "omit"}
 )
 """Functions whose result is unknown if their first argument is unknown as a whole."""
-_ORDERING = frozenset({"eq", "ne", "lt", "le", "gt", "ge"})
 _GIVING_INT64 = frozenset({"int64", "add", "add1", "sub", "mul", "div", "mod", "max", "min", "biggest"})
 _MISFORMATTED_NIL = re.compile(r"%!\w\(<nil>\)")
 NIL = "<nil>"
@@ -106,7 +106,9 @@ def _quote(*values: object) -> object:
 
 def entry_of(mapping: dict[str, object], key: str) -> object:
     """Return the value of a key. A missing key gives None, or an unknown value if the mapping is open."""
-    return mapping.get(key, MISSING if isinstance(mapping, Table) and mapping.is_open else None)
+    if not isinstance(mapping, Table):
+        return mapping.get(key)
+    return mapping.get(key, MISSING if mapping.is_open else mapping.zero)
 
 
 def _index(value: Any, *keys: Any) -> object:
@@ -138,7 +140,7 @@ def _get(*arguments: Any) -> object:
     return current
 
 
-def _kind(value: object) -> str:
+def kind_of(value: object) -> str:
     """Return the Go kind of a value as `kindOf` names it, such as `string`, `map` or `invalid`."""
     if isinstance(value, Number):
         return value.kind
@@ -152,20 +154,13 @@ def _kind(value: object) -> str:
 
 def _type(value: object) -> str:
     """Return the Go type of a value as `typeOf` names it, such as `[]interface {}`."""
-    kind = _kind(value)
+    kind = kind_of(value)
     return _TYPES.get(kind, kind)
 
 
 def _deep_equal(first: object, second: object) -> bool:
     """Return whether two values are equal and of one Go kind, so 1 differs from 1.0 and from true."""
-    return first == second and _kind(first) == _kind(second)
-
-
-def compares_different_types(name: str, arguments: list[Any]) -> bool:
-    """Return whether a call is a comparison that Go rejects, such as that of a float with an integer."""
-    if name not in _ORDERING or any(value is None or is_unknown(value) for value in arguments):
-        return False
-    return len({_kind(value).removesuffix("64") for value in arguments[:2]}) > 1
+    return first == second and kind_of(first) == kind_of(second)
 
 
 def _deep_copy(value: object) -> object:
@@ -231,7 +226,7 @@ def _version(text: str) -> dict[str, object]:
     """Return the `Major`, `Minor`, `Patch` and `Prerelease` of a version, as `semver` does."""
     version = result_of(PURE["semver"](text))
     fields = {name: getattr(version, name) for name in ("Major", "Minor", "Patch", "Prerelease")}
-    return {name: field() if callable(field) else field for name, field in fields.items()}
+    return with_zero({name: field() if callable(field) else field for name, field in fields.items()}, MISSING)
 
 
 def _from_toml(text: str) -> object:
@@ -286,8 +281,8 @@ _CHOOSING: Mapping[str, Any] = {
     "tuple": PURE["list"],
     "set": lambda mapping, key, value: PURE["set"](mapping, key + "", value),
     "unset": PURE["unset"],
-    "kindOf": _kind,
-    "kindIs": lambda kind, value: _kind(value) == kind,
+    "kindOf": kind_of,
+    "kindIs": lambda kind, value: kind_of(value) == kind,
     "typeOf": _type,
     "typeIs": lambda kind, value: _type(value) == kind,
     "typeIsLike": lambda kind, value: _type(value) == kind,
@@ -326,16 +321,20 @@ _COMPUTING: Mapping[str, Callable[..., object]] = {
     "quote": _quote,
     "urlquery": lambda *values: quote_plus(_print(*values)),
     "semver": _version,
+    "split": lambda *arguments: with_zero(PURE["split"](*arguments), ""),
+    "splitn": lambda *arguments: with_zero(PURE["splitn"](*arguments), ""),
     "semverCompare": lambda constraint, version: PURE["semverCompare"](_WILDCARD.sub("", constraint), version),
     "fromToml": _from_toml,
     "fromJsonArray": PURE["fromJson"],
 }
 _KEEPING_LINES = frozenset({"indent", "nindent", "trim", "trimSuffix", "trimPrefix", "trimAll", "replace", "toString"})
-_HELM_NAMES = "include tpl fromYaml fromYamlArray toToml mustToToml"
-_HELMFILE_NAMES = "requiredEnv exec envExec readFile readDir readDirEntries isFile isDir setValueAtPath "
-_VAULT_NAMES = "fetchSecretValue expandSecretRefs"
-NAMES = frozenset({*SPRIG, *_CHOOSING, *_COMPUTING, *f"{_HELM_NAMES} {_HELMFILE_NAMES} {_VAULT_NAMES}".split()})
-"""All functions that the parser accepts. Those without code here, such as `env` and `now`, give an unknown value."""
+OTHER_TOOLS_NAMES = frozenset(
+    {
+        "env", "expandenv", "requiredEnv", "exec", "envExec", "readFile", "readDir", "readDirEntries", "isFile",
+        "isDir", "setValueAtPath", "getOrNil", "fetchSecretValue", "expandSecretRefs",
+    }
+)  # fmt: skip
+"""The functions that helmfile has and Helm lacks. Those without code here, such as `env`, give an unknown value."""
 
 
 def call(name: str, arguments: list[Any], budget: Budget) -> object:
@@ -399,7 +398,7 @@ def _traced_result(name: str, arguments: list[Any], result: object) -> object:
         return result
     place = None
     for argument in arguments:
-        if result is argument:
+        if result is argument and name != "int":  # `int` changes the Go type of an int64
             return result
         if is_unknown(argument) and not is_unknown(result) and name not in _SHALLOW:
             # A falsy unknown value stays as it is, so that later conditions still guess false.

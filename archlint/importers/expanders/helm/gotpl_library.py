@@ -19,14 +19,13 @@ from gotpl.runtime.values import UNTYPED_NIL as NIL_ARGUMENT
 from gotpl.runtime.values import number_value
 from msgspec import Struct
 
-__all__ = ["NIL_ARGUMENT", "PURE", "SPRIG", "Fault", "nodes", "number", "parse", "result_of", "sprintf"]
+__all__ = ["NIL_ARGUMENT", "PURE", "Fault", "nodes", "number", "parse", "result_of", "sprintf"]
 
 _LIMITS = ParserLimits(max_source_bytes=2_000_000, max_tokens=200_000, max_nesting=50)
 _PURE_MODULES = ("defaults", "dicts", "lists", "numeric", "reflect", "regex", "semver", "strings", "url")
 """The other modules read the environment, the network, the clock or random numbers, or make keys."""
 
 _FUNCTIONS = text_func_map()
-SPRIG = frozenset(_FUNCTIONS)
 PURE: Mapping[str, Callable[..., Any]] = {
     name: function for name, function in _FUNCTIONS.items() if function.__module__.rpartition(".")[2] in _PURE_MODULES
 }

@@ -2,20 +2,26 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping
-from functools import cached_property
+from functools import cache, cached_property
 from importlib.resources import files
 from typing import Any
 
+from msgspec.structs import replace
+
 from archlint.importers.expanders.helm import functions
 from archlint.importers.expanders.helm.budget import MAX_NESTING, Budget, LimitError
-from archlint.importers.expanders.helm.compiler import Compiler, Frame, HelmStop, Statement, TemplateLines
+from archlint.importers.expanders.helm.compiler import Compiler, Frame, Statement, TemplateLines
 from archlint.importers.expanders.helm.conditions import either
 from archlint.importers.expanders.helm.gotpl_library import Fault, nodes, parse
 from archlint.importers.expanders.helm.includes import CHANGING, MAX_CONTEXT_ENTRIES, NAME_OF_TEMPLATE, IncludeCache
 from archlint.importers.expanders.helm.output import Output
+from archlint.importers.expanders.helm.signatures import signatures
+from archlint.importers.expanders.helm.stops import Cause, HelmStop
 from archlint.importers.expanders.helm.traced import (
     MISSING,
+    Table,
     Text,
     is_unknown,
     joined,
@@ -27,6 +33,10 @@ from archlint.importers.expanders.helm.traced import (
 from archlint.importers.reading.expanded import placed
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceFile
 
+_READING_KEYS = frozenset({"index", "get", "dig", "hasKey", "pluck", "keys"})
+_BARE_NAME = re.compile(r"\{\{ ?[A-Za-z_][\w.]{0,99} ?\}\}")
+"""Matches a placeholder such as `{{ HOST }}`, which another tool may fill in before Helm runs."""
+
 
 class Body:
     """A template or one of its definitions, compiled when it is first run."""
@@ -34,6 +44,7 @@ class Body:
     def __init__(self, tree: nodes.ListNode, lines: TemplateLines | None) -> None:
         self._tree = tree
         self._lines = lines
+        self.is_stand_in = False
 
     @cached_property
     def run(self) -> Statement:
@@ -48,13 +59,22 @@ class Template:
     """
 
     def __init__(self, text: str, file: SourceFile | None = None) -> None:
-        parsed = parse(text, functions.NAMES)
+        parsed = parse(text, _function_names(of_other_tools=False))
+        self.fault_in_chart = parsed if isinstance(parsed, Fault) else None
+        """Why it is invalid for Helm, which lacks functions such as `env`."""
+        if self.fault_in_chart:
+            parsed = parse(text, _function_names(of_other_tools=True))
         self.reads_name = NAME_OF_TEMPLATE.search(text) is not None
         self.fault = parsed if isinstance(parsed, Fault) else None
         tree = None if isinstance(parsed, Fault) else parsed
         lines = TemplateLines(file) if file else None
         self.body = Body(tree.root, lines) if tree else None
         self.definitions = {node.name: Body(node.body, lines) for node in tree.definitions} if tree else {}
+
+
+@cache
+def _function_names(*, of_other_tools: bool) -> frozenset[str]:
+    return frozenset(signatures()).union(functions.OTHER_TOOLS_NAMES if of_other_tools else ())
 
 
 class Templates:
@@ -67,9 +87,11 @@ class Templates:
     @cached_property
     def stand_ins(self) -> Mapping[str, Body]:
         """Return archlint's own versions of the helpers of Bitnami's `common`, for charts that do not have them."""
-        return self.parsed(
-            files("archlint.importers.expanders.helm").joinpath("common.tpl").read_text("utf-8")
-        ).definitions
+        text = files("archlint.importers.expanders.helm").joinpath("common.tpl").read_text("utf-8")
+        definitions = self.parsed(text).definitions
+        for body in definitions.values():
+            body.is_stand_in = True
+        return definitions
 
     def parsed(self, text: str, file: SourceFile | None = None) -> Template:
         """Return the cached template of a text. Raises LimitError."""
@@ -111,7 +133,8 @@ class Templates:
 class Interpreter:
     """Runs the templates of one release. `fallback` is the origin of values that have no other.
 
-    With `has_all_values`, a value that is missing here is also missing for Helm.
+    With `has_all_values`, a value that is missing here is also missing for Helm. With `lacks_charts`, Helm has
+    dependencies that archlint hasn't, with their helpers and defaults.
     """
 
     def __init__(
@@ -122,6 +145,7 @@ class Interpreter:
         includes: IncludeCache | None = None,
         *,
         has_all_values: bool = False,
+        lacks_charts: bool = False,
     ) -> None:
         self.budget = templates.budget
         self.misses_helper = False
@@ -129,6 +153,10 @@ class Interpreter:
         self.guessed: list[str] = []
         self.hidden: list[Part] = []
         self.stops: dict[HelmStop, None] = {}
+        self.unseen_defaults = 0
+        self.has_run_stand_in = False
+        self._lacks_charts = lacks_charts
+        self._stand_in_depth = 0
         self._templates = templates
         self._fallback = fallback
         self._has_all_values = has_all_values
@@ -156,10 +184,8 @@ class Interpreter:
             return self._include(*arguments) if name == "include" else self._tpl(*arguments)
         if name in ("fromYaml", "fromYamlArray") and len(arguments) == 1:
             return self._from_yaml(arguments[0], dict if name == "fromYaml" else list)
-        if name == "fail":
-            self.stop(HelmStop("calls `fail` with these values", message=str(arguments[:1])))
-        if functions.compares_different_types(name, arguments):
-            self.stop(HelmStop(f"compares values of different types with `{name}`"))
+        if self._lacks_charts and name in _READING_KEYS:
+            self.unseen_defaults += _may_reach_unseen_default(arguments)
         # Under an undecided condition, the key may get the new value or keep its old one.
         if name == "set" and self.guesses and len(arguments) == 3 and isinstance(arguments[0], dict):
             arguments[2] = either(arguments[2], arguments[0].get(str(arguments[1])))
@@ -167,10 +193,16 @@ class Interpreter:
             self._includes.before(name, arguments)
         return functions.call(name, arguments, self.budget)
 
-    def stop(self, stop: HelmStop) -> None:
-        """Record a reason for which Helm would stop, unless it is under an undecided condition."""
+    def stop(self, stop: HelmStop | None) -> None:
+        """Record a reason for which Helm would stop, unless it may only follow from what archlint doesn't know."""
+        if stop is None or self._stand_in_depth:
+            return
+        if stop.cause is Cause.MISSING_VALUE and self._lacks_charts and self.unseen_defaults:
+            return
         if not self.guesses:
             self.stops[stop] = None
+        elif stop.cause in (Cause.TEMPLATE, Cause.MISSING_HELPER):
+            self.stops[replace(stop, is_guess=True)] = None
 
     def _run(self, body: Body, dot: object) -> Text:
         """Run a template body in a new frame and return its output. Raises LimitError if it is nested too deeply."""
@@ -203,10 +235,11 @@ class Interpreter:
             self.budget.spend(steps)
             return text
         steps_before = self.budget.left
-        guess_count = len(self.guessed)
+        counts = len(self.guessed), self.unseen_defaults
         text = self._included(name, dot)
         # A cache hit only replays the text, so a helper that did anything else isn't cached.
-        has_effects = self.stops or self.misses_helper or len(self.guessed) > guess_count or includes.state != state
+        has_counted = counts != (len(self.guessed), self.unseen_defaults)
+        has_effects = self.stops or self.misses_helper or has_counted or includes.state != state
         if not has_effects:
             texts[name, state] = text, steps_before - self.budget.left
         return text
@@ -215,11 +248,23 @@ class Interpreter:
         """Run the named definition and return its output. If it is missing, record that and return unknown text."""
         for definitions in reversed(self._definitions):
             if isinstance(name, str) and name in definitions:
-                return self._run(definitions[name], dot)
+                body = definitions[name]
+                return self._run_stand_in(name, body, dot) if body.is_stand_in else self._run(body, dot)
         self.misses_helper = True
         if isinstance(name, str) and not is_unknown(name):
-            self.stop(HelmStop("uses an undefined helper template"))
+            self.stop(_undefined_helper(name))
         return UNKNOWN_TEXT
+
+    def _run_stand_in(self, name: str, body: Body, dot: object) -> Text:
+        """Return the output of archlint's version of a helper. Its errors say nothing about the real one."""
+        if not self._lacks_charts:
+            self.stop(_undefined_helper(name))
+        self.has_run_stand_in = True
+        self._stand_in_depth += 1
+        try:
+            return self._run(body, dot)
+        finally:
+            self._stand_in_depth -= 1
 
     def _tpl(self, text: object, dot: object) -> object:
         """Return a text rendered as a template, as `tpl` does, with the origins of that text."""
@@ -229,6 +274,8 @@ class Interpreter:
         if "{{" not in text:
             return text
         template = self._templates.parsed(str(text))
+        if template.fault_in_chart and template.fault_in_chart.is_rejected:
+            self.stop(_stop_for_invalid_text(text))
         if template.body is None:
             return UNKNOWN_TEXT
         # `.Template` differs between a chart's files, so output that may use it can't be cached.
@@ -254,6 +301,26 @@ class Interpreter:
         if documents and isinstance(documents[0].value, kind):
             return traced(documents[0])
         return MISSING if is_unknown(text) else kind()
+
+
+def _undefined_helper(name: str) -> HelmStop:
+    return HelmStop("uses an undefined helper template", Cause.MISSING_HELPER, str(name))
+
+
+def _stop_for_invalid_text(text: str) -> HelmStop | None:
+    """Return the stop for a text that `tpl` can't parse, or None if Helm may get another text."""
+    # archlint's `toYaml` escapes quotes in some texts that Helm's writes as blocks.
+    if is_unknown(text) or "${{" in text or '\\"' in text:
+        return None
+    is_guess = _BARE_NAME.search(text) is not None
+    return HelmStop("passes `tpl` a text with invalid template syntax", Cause.WRONG_VALUE, is_guess=is_guess)
+
+
+def _may_reach_unseen_default(arguments: list[Any]) -> bool:
+    """Return whether a function such as `index` gets the values of a missing dependency, or a key that leads there."""
+    tables = [argument for argument in arguments if isinstance(argument, Table)]
+    sections = (table.get(key) for table in tables for key in arguments if isinstance(key, str))
+    return any(isinstance(value, Table) and value.lacks_defaults for value in (*tables, *sections))
 
 
 def _last_place(pieces: Iterable[str]) -> Part | None:

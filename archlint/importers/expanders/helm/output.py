@@ -8,6 +8,9 @@ from collections.abc import Iterator
 from contextlib import suppress
 from itertools import accumulate
 
+from yaml import YAMLError
+
+from archlint.common.yaml_loader import LOADER
 from archlint.importers.expanders.helm.budget import Budget
 from archlint.importers.expanders.helm.functions import NIL
 from archlint.importers.expanders.helm.traced import GAP, TemplateText, Text
@@ -112,7 +115,7 @@ class Output:
         for start, end in zip(starts, [*starts[1:], len(self._text)], strict=True):
             self._document_start = start
             is_crd = _DEFINITION.search(self._text, start, end)
-            if is_crd and self._text.find(OLD_DEFINITION, start, end) < 0:
+            if is_crd and self._text.find(OLD_DEFINITION, start, end) < 0 and _scans(self._text[start:end]):
                 continue
             try:
                 documents = _parse_document(self._text[start:end])
@@ -270,6 +273,17 @@ def _parse_document(text: str) -> tuple[Part, ...]:
             with suppress(SourceError, UnicodeError):
                 return read_yaml(ParsedFile("", with_values_inline))
     return read_yaml(ParsedFile("", text))
+
+
+def _scans(text: str) -> bool:
+    """Return whether a document has valid syntax. libyaml tells that many times as fast as a tree is built."""
+    try:
+        parser = LOADER(text)
+        if hasattr(parser, "raw_parse"):  # without libyaml, the check would take too long
+            parser.raw_parse()
+    except YAMLError, UnicodeError:
+        return False
+    return True
 
 
 def _has_indented_start(text: str) -> bool:

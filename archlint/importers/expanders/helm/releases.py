@@ -104,7 +104,7 @@ class Charts:
             self._repository.production.unrendered += release.values
         if chart is None:
             values = layered(placed({}, release.origin), release.values)
-            values = self._with_set_options(values, release, release.chart_name)
+            values = self._with_set_options(values, release, self._set_options(release, release.chart_name))
             inputs.append(_inputs(release, values))
             objects = self._guess_from_values(
                 release, release.name, values, self._repository.path_of(release.origin.file)
@@ -237,11 +237,14 @@ class Charts:
         # Values that the release names and that are missing may set any size, unless they are secrets.
         return [hidden_layer(chart.values), *release.values]
 
-    def _with_set_options(self, values: Part, release: Release, name: str) -> Part:
-        """Return the values with the `--set` options of the repository's scripts applied."""
+    def _set_options(self, release: Release, name: str) -> list[SetOption]:
+        """Return the `--set` options that the repository's scripts may pass for the chart with this name."""
         repository = self._repository
         files = [repository.path_of(part.file) for part in release.values if part.file.path]
-        options = repository.pipelines.set_options(name, files, repository.wanted)
+        return repository.pipelines.set_options(name, files, repository.wanted)
+
+    def _with_set_options(self, values: Part, release: Release, options: Sequence[SetOption]) -> Part:
+        """Return the values with these `--set` options applied."""
         for key in dict.fromkeys(option.key for option in options):
             steps = key.split(".")
             for_key = [option for option in options if option.key == key]
@@ -293,12 +296,21 @@ class Charts:
     def _render_chart(self, release: Release, chart: Chart, inputs: list[Inputs]) -> list[Part]:
         """Render a release of an available chart and return its objects. Record its inputs and all that is unread."""
         layers = self._layers(release, chart)
-        values = self._final_values(release, chart, layers)
+        options = self._set_options_of_chart(release, chart)
+        values = self._final_values(release, chart, layers, options)
         if chart.hides_values:  # its templates would take every value for absent
             inputs.append(_inputs(release, values))
             return list(map(as_guessed, objects_from(release.name, values, release.origin)))
         has_all_values = not any(section.value.is_open for layer in layers for section in nested_mappings(layer))
-        rendering = Rendering(release, chart, values, self.templates, self._repository, has_all_values=has_all_values)
+        rendering = Rendering(
+            release,
+            chart,
+            values,
+            self.templates,
+            self._repository,
+            has_all_values=has_all_values,
+            scripted_keys=[option.key for option in options],
+        )
         outcome = rendering.outcome()
         self.inputs.setdefault(chart.path, set()).update(rendering.inputs)
         objects = outcome.documents
@@ -329,17 +341,19 @@ class Charts:
             self._repository.deploys(chart.path, CHART)
         return objects
 
-    def _final_values(self, release: Release, chart: Chart, layers: list[Part]) -> Part:
+    def _set_options_of_chart(self, release: Release, chart: Chart) -> list[SetOption]:
+        """Return the `--set` options for an available chart, or none if `--values` replaces production's values."""
+        if self._cli_values_for(chart) and self._repository.inventory.replacing_files:
+            return []
+        is_packed = bool(chart.anchor)
+        folder_name = "" if is_packed else posixpath.basename(chart.path)
+        return self._set_options(release, folder_name or chart.name)
+
+    def _final_values(self, release: Release, chart: Chart, layers: list[Part], options: Sequence[SetOption]) -> Part:
         """Return a chart's defaults, overridden by the layers, then by pipelines' `--set`, then by `--values`."""
         values = layered(chart.values, layers)
-        cli_values = self._cli_values_for(chart)
-        cli_replaces_production = cli_values and self._repository.inventory.replacing_files
-        if not cli_replaces_production:
-            is_packed = bool(chart.anchor)
-            folder_name = "" if is_packed else posixpath.basename(chart.path)
-            values = self._with_set_options(values, release, folder_name or chart.name)
-            if cli_values:
-                values = layered(values, cli_values)
+        if options:
+            values = layered(self._with_set_options(values, release, options), self._cli_values_for(chart))
         image = values.at("image", "repository")
         if image.text() == "nginx" and self._repository.pipelines.mention("image.repository="):
             # `nginx` is the placeholder that `helm create` writes, and the pipeline replaces it.

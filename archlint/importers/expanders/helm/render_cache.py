@@ -12,7 +12,7 @@ from archlint.files.import_cache import Memory
 from archlint.files.log import debug
 from archlint.importers.expanders.helm.budget import Budget, text_key
 from archlint.importers.expanders.helm.builtin_objects import text_of
-from archlint.importers.expanders.helm.chart import Chart
+from archlint.importers.expanders.helm.chart import SCHEMA, Chart
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.packing import Packer
 from archlint.production.parts import Part
@@ -48,7 +48,7 @@ def cached_rendering(
 
     `facts` are all that `render` knows besides the files of the `charts` and the `values`.
     """
-    files = [(name, chart.file(name)) for chart in charts for name in (*chart.loaded, "Chart.yaml")]
+    files = [(name, chart.file(name)) for chart in charts for name in (*chart.loaded, "Chart.yaml", SCHEMA)]
     packer = Packer(file for _, file in files if file)
     parts = [
         values,

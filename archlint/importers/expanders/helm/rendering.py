@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from functools import cached_property
 from typing import Any
 
 from msgspec import Struct
@@ -13,24 +14,27 @@ from msgspec.structs import replace
 
 from archlint.importers.expanders.helm import builtin_objects
 from archlint.importers.expanders.helm.budget import LimitError
-from archlint.importers.expanders.helm.chart import CHART, RENDER_ADVICE, VALUES, VALUES_ADVICE, Chart
+from archlint.importers.expanders.helm.chart import CHART, RENDER_ADVICE, SCHEMA, VALUES, VALUES_ADVICE, Chart
 from archlint.importers.expanders.helm.chart_marks import mark_rendered_workloads
-from archlint.importers.expanders.helm.compiler import HelmStop
 from archlint.importers.expanders.helm.gotpl_library import Fault
 from archlint.importers.expanders.helm.includes import IncludeCache
 from archlint.importers.expanders.helm.interpreter import Body, Interpreter, Template, Templates
 from archlint.importers.expanders.helm.output import OLD_DEFINITION, Output
 from archlint.importers.expanders.helm.release import Release
 from archlint.importers.expanders.helm.render_cache import Outcome, cached_rendering
-from archlint.importers.expanders.helm.traced import Table, is_undecided, traced
+from archlint.importers.expanders.helm.signatures import noun_of
+from archlint.importers.expanders.helm.stops import Cause, HelmStop
+from archlint.importers.expanders.helm.traced import MISSING, Table, is_undecided, traced, with_zero
+from archlint.importers.expanders.helm.validity import document_faults, metadata_faults
 from archlint.importers.expanders.helm.values import delete_null_defaults, flag_of, layered, without_nulls
 from archlint.importers.reading.expanded import as_undecided, placed
-from archlint.importers.reading.extents import extent_of_block
+from archlint.importers.reading.extents import extent_of_block, extent_of_values
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.given_values import is_secret_or_release
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceError
+lazy from archlint.importers.expanders.helm.values_schema import schema_stops
 
 TEMPLATE = "Helm template"
 _CHANGES_OTHERS = re.compile(
@@ -38,6 +42,8 @@ _CHANGES_OTHERS = re.compile(
     re.M,
 )
 """Matches objects that change the verdict on a workload. If one may not exist, it is left out."""
+_SKIPS_SCHEMA = re.compile(r"(?i)(?:skip|disable)[-_]?schema[-_]?validation")
+"""Matches the option of Argo CD, Flux, helmfile and others that switches `values.schema.json` off."""
 MAX_SUBCHARTS = 500
 MAX_SUBCHART_DEPTH = 20
 
@@ -76,7 +82,10 @@ class Rendering:
         repository: Repository,
         *,
         has_all_values: bool,
+        scripted_keys: Sequence[str],
     ) -> None:
+        """Resolve the subcharts of a release. `scripted_keys` are the values that a script may set to anything."""
+        self._scripted_keys = scripted_keys
         self._outcome = Outcome()
         self.absent: list[MissingDependency] = []
         self.inputs: set[str] = set()
@@ -109,8 +118,11 @@ class Rendering:
         cache_key_parts = (
             release.name,
             release.namespace,
-            self._has_all_inputs,
+            [dependency.name for dependency in self.absent],
+            self._has_all_layers,
             self._has_all_values,
+            self._scripted_keys,
+            self._applies_schemas,
             [(instance.path, instance.is_certain) for instance in instances],
         )
         charts = [instance.chart for instance in instances]
@@ -121,6 +133,7 @@ class Rendering:
         else:
             outcome = self._rendered()
         self._report_gaps(outcome)
+        self._report_invalid_metadata(charts)
 
         documents = list(outcome.documents)
         for instance in instances:
@@ -132,7 +145,11 @@ class Rendering:
         """Report the unread templates, the missing secrets and the safeguards under unknown conditions."""
         chart = self._root.chart
         for path, form, reason, advice, is_rejected in outcome.unread:
-            self._repository.skip(Gap(path, form, reason, advice, is_rejected=is_rejected))
+            gap = Gap(path, form, reason, advice, is_rejected=is_rejected)
+            self._repository.skip(gap)
+            if path == chart.path and not is_rejected:
+                # The value that Helm may reject can be in a file outside the chart.
+                self._repository.skip(gap.also_fed_by(extent_of_values(self._release.values)))
         for name, reason in outcome.secrets:
             gap = Gap(chart.path, "Helm value", reason, VALUES_ADVICE, name=name, is_rejected=True, is_secret=True)
             self._repository.skip(gap)
@@ -141,9 +158,26 @@ class Rendering:
             reason = "an unknown value decides whether the chart uses these lines"
             self._repository.skip(Gap.in_lines(lines, reason, VALUES_ADVICE, key=f"{chart.name} conditions"))
 
+    def _report_invalid_metadata(self, charts: Iterable[Chart]) -> None:
+        """Report each `Chart.yaml` that Helm can't load. One that doesn't parse was reported when it was read."""
+        for chart in charts:
+            if chart.anchor is None and chart.metadata.value and (fault := next(metadata_faults(chart.metadata), "")):
+                self._repository.skip(Gap(chart.path_of("Chart.yaml"), CHART, fault, is_rejected=True))
+
+    @cached_property
+    def _applies_schemas(self) -> bool:
+        """Return whether a chart of the release has a `values.schema.json` that its deployment doesn't switch off."""
+        if not any(instance.chart.has(SCHEMA) for instance in _innermost_first(self._root)):
+            return False
+        is_skipped_in_release = _SKIPS_SCHEMA.search(self._release.origin.file.text)
+        return not is_skipped_in_release and not self._repository.pipelines.mention("--skip-schema-validation")
+
     def _rendered(self) -> Outcome:
         """Render the templates of the chart and all its subcharts, and return the outcome."""
         contexts = list(self._contexts(self._root, traced(self._root.values)))
+        if self._applies_schemas:
+            for instance, context in contexts:
+                self._validate_values(instance, context["Values"])
         # Load every chart before rendering any, because all charts share their definitions.
         loaded_charts = [(instance, IncludeCache(context), self._load(instance)) for instance, context in contexts]
         objects_by_template: list[list[Part]] = []
@@ -157,19 +191,56 @@ class Rendering:
         self._record_stops()
         return self._outcome
 
+    def _validate_values(self, instance: ChartInstance, values: Any) -> None:
+        """Record the stops for values that a chart's schema rejects."""
+        file = instance.chart.file(SCHEMA)
+        if file is None or not file.text.strip() or instance.chart.is_helmignored(SCHEMA) or not instance.is_certain:
+            return
+        self._templates.budget.next_template()
+        try:
+            stops = schema_stops(file.text, values, _prefix_of_values(instance.path), self._templates.budget)
+        except LimitError as error:
+            self._outcome.unread.append((instance.chart.path_of(SCHEMA), "Helm values schema", str(error), "", False))
+            self._outcome.is_cut_short = True
+            return
+        for stop in stops:
+            self._stops.setdefault(stop, SCHEMA)
+
     def _record_stops(self) -> None:
         """Record each missing secret as an unknown value, and the chart as unread if Helm stops for anything else."""
-        faults = []
+        # One entry of each sort is enough, because a missing values file stops many templates. A mistake in a template
+        # has its own form, so that it counts as new in a chart that already lacked values.
+        reasons: dict[tuple[str, bool], str] = {}
         for stop, template in self._stops.items():
+            if self._may_be_prevented(stop):
+                continue
             reason = f"{template} {stop.reason}"
-            if self._is_for_secret(stop):
+            is_in_template = stop.cause in (Cause.TEMPLATE, Cause.MISSING_HELPER)
+            if stop.cause is Cause.MISSING_VALUE and self._is_for_secret(stop):
                 self._outcome.secrets.append((stop.key or template, reason))
             else:
-                faults.append(reason)
-        # One entry is enough, because a missing values file stops many templates.
-        if faults:
-            advice = f"fix the template, or {VALUES_ADVICE}"
-            self._outcome.unread.append((self._root.chart.path, CHART, faults[0], advice, True))
+                is_certain = not stop.is_guess and (is_in_template or self._has_all_layers)
+                reasons.setdefault((TEMPLATE if is_in_template else CHART, is_certain), reason)
+        for (form, is_certain), reason in reasons.items():
+            advice = "fix the template" if form == TEMPLATE else f"fix the template or its values, or {VALUES_ADVICE}"
+            self._outcome.unread.append((self._root.chart.path, form, reason, advice, is_certain))
+
+    def _may_be_prevented(self, stop: HelmStop) -> bool:
+        """Return whether values or helpers that archlint lacks are likely to keep Helm from stopping."""
+        if stop.cause is Cause.MISSING_HELPER:
+            return bool(self._outcome.lost) or (bool(self.absent) and not self._is_own_helper(stop.key))
+        is_set_by_script = any(_may_prevent(key, stop) for key in self._scripted_keys)
+        if stop.cause is not Cause.MISSING_VALUE or is_set_by_script:
+            return is_set_by_script
+        # A missing library's helper may add values, and so may `import-values`.
+        may_get_values = self.absent and (self._outcome.misses_helper or not self._has_all_values)
+        return bool(may_get_values or self._outcome.lost or not self._has_all_layers)
+
+    def _is_own_helper(self, name: str) -> bool:
+        """Return whether a helper is named after the chart, so that no missing dependency would define it."""
+        prefix = name.partition(".")[0]
+        is_shared = prefix == "common" or any(prefix in dependency.name for dependency in self.absent)
+        return prefix == self._root.chart.name and not is_shared
 
     def _is_for_secret(self, stop: HelmStop) -> bool:
         """Return whether Helm would stop only for a value that the pipeline supplies, such as a secret."""
@@ -268,7 +339,13 @@ class Rendering:
         release = self._release
         delete_null_defaults(values, instance.chart.values.value)
         for dependency in instance.chart.dependencies:
+            section = values.get(dependency.key)
+            if not isinstance(section, dict) and (noun := noun_of(section)):
+                reason = f"declares the dependency '{dependency.key}', whose values must be a map and not {noun}"
+                self._add_stops(instance, "Chart.yaml", [HelmStop(reason, Cause.WRONG_VALUE)])
             if dependency.chart is None:
+                if section is None and any(absent.declared is dependency.declared for absent in self.absent):
+                    values[dependency.key] = Table()  # Helm has the dependency's defaults there
                 _mark_as_lacking_defaults(values.get(dependency.key))
         subcharts = {}
         # Subcharts come first, so that a definition of their parent replaces theirs.
@@ -292,7 +369,7 @@ class Rendering:
                 },
                 "Files": builtin_objects.ChartFiles(instance.chart, self._templates.budget, self._outcome.files).all(),
                 "Capabilities": builtin_objects.capabilities(),
-                "Subcharts": subcharts,
+                "Subcharts": with_zero(subcharts, MISSING if self.absent else None),
             },
         )
 
@@ -318,6 +395,9 @@ class Rendering:
             try:
                 template = self._templates.parsed(file.text, file if chart.anchor is None else None)
                 if template.fault is None:
+                    if template.fault_in_chart:
+                        stop = HelmStop("calls a function that Helm doesn't have, such as `env`", Cause.TEMPLATE)
+                        self._stops.setdefault(stop, name)
                     return template
                 fault = template.fault
             except LimitError as error:
@@ -336,11 +416,19 @@ class Rendering:
         # `.Template` differs between files, so helpers that read it can't share cached output.
         shared_includes = None if self._reads_template_name else includes
         interpreter = Interpreter(
-            self._templates, self._definitions, start, shared_includes, has_all_values=self._has_all_values
+            self._templates,
+            self._definitions,
+            start,
+            shared_includes,
+            has_all_values=self._has_all_values,
+            lacks_charts=bool(self.absent),
         )
         self._templates.budget.next_template()
         try:
             text = interpreter.render(body, includes.context)
+            if name.endswith("NOTES.txt"):  # Helm runs it, but only shows its text
+                self._add_stops(instance, name, _stops_without_output(interpreter))
+                return []
             output = interpreter.parsed_output(text)
         except LimitError as error:
             self._record_unread_template(chart, name, str(error))
@@ -349,7 +437,7 @@ class Rendering:
         documents = [document for document in output.documents if document.is_mapping]
         self._outcome.hidden += (part.with_value(None) for part in interpreter.hidden)
         self._outcome.misses_helper |= interpreter.misses_helper
-        self._record_failure(chart, name, interpreter, text, output, documents)
+        self._record_failure(instance, name, interpreter, text, output, documents)
 
         # If the subchart itself may be disabled, all its output is conditional.
         conditional_texts = interpreter.guessed if instance.is_certain else [str(text)]
@@ -363,33 +451,53 @@ class Rendering:
         ]
 
     def _record_failure(
-        self, chart: Chart, name: str, interpreter: Interpreter, text: str, output: Output, documents: list[Part]
+        self,
+        instance: ChartInstance,
+        name: str,
+        interpreter: Interpreter,
+        text: str,
+        output: Output,
+        documents: list[Part],
     ) -> None:
         """Record why a rendered template is unusable, if it is: a missing helper, invalid YAML or a Helm error."""
+        chart = instance.chart
         lacks_objects = output.has_unknown_document or any(document["kind"].text() is None for document in documents)
         if interpreter.misses_helper and (lacks_objects or output.fault):
             self._outcome.lacks_library = True
             reason = "it uses an undefined helper template"
             self._record_unread_template(chart, name, reason, is_rejected=self._has_all_inputs)
         elif output.fault or output.has_unknown_document:
-            helm_fails_too = self._has_all_inputs and not output.has_unknown_document and UNKNOWN_TEXT not in text
+            has_own_inputs = self._has_all_layers and self._has_all_values and not self._outcome.lost
+            uses_missing_chart = interpreter.unseen_defaults or interpreter.has_run_stand_in
+            has_inputs = self._has_all_inputs or (has_own_inputs and not uses_missing_chart)
+            helm_fails_too = has_inputs and not output.has_unknown_document and UNKNOWN_TEXT not in text
             reason = "it doesn't render to valid YAML with these values"
             if helm_fails_too:
                 self._record_unread_template(chart, name, f"{reason} ({output.fault})", advice="", is_rejected=True)
             else:
                 self._record_unread_template(chart, name, reason, RENDER_ADVICE)
-        elif interpreter.stops and self._has_all_inputs:
-            for stop in interpreter.stops:
-                self._stops.setdefault(stop, name)
-            if {document["kind"].text() for document in documents} == {"Secret"}:
-                self._stops_in_secrets.update(interpreter.stops)
+        else:
+            stops = [*interpreter.stops]
+            if not interpreter.guessed:
+                stops += (HelmStop(fault, Cause.WRONG_VALUE) for fault in document_faults(output.documents))
+            self._add_stops(instance, name, stops)
+            if stops and {document["kind"].text() for document in documents} == {"Secret"}:
+                self._stops_in_secrets.update(stops)
+
+    def _add_stops(self, instance: ChartInstance, name: str, stops: Iterable[HelmStop]) -> None:
+        """Keep the stops of a template. A subchart that may be switched off causes none."""
+        for stop in stops if instance.is_certain else ():
+            self._stops.setdefault(stop, name)
 
     @property
     def _has_all_inputs(self) -> bool:
         """Return whether archlint has all the values and helpers that Helm has, so Helm would fail where it does."""
-        if self.absent or self._outcome.lost or any(part.is_unknown for part in self._release.values):
-            return False
-        return not self._has_unread_values()
+        return not self.absent and not self._outcome.lost and self._has_all_layers
+
+    @cached_property
+    def _has_all_layers(self) -> bool:
+        """Return whether all values files and other sources of values of the release were read."""
+        return not any(part.is_unknown for part in self._release.values) and not self._has_unread_values()
 
     def _has_unread_values(self) -> bool:
         """Return whether the chart's folder has an unread values file, such as encrypted values of production."""
@@ -403,6 +511,19 @@ def _innermost_first(instance: ChartInstance) -> Iterator[ChartInstance]:
     for subchart in instance.subcharts:
         yield from _innermost_first(subchart)
     yield instance
+
+
+def _stops_without_output(interpreter: Interpreter) -> Iterator[HelmStop]:
+    """Yield the stops of a template that prints no objects. What follows a missing helper's call is only a guess."""
+    for stop in interpreter.stops:
+        if stop.cause is not Cause.MISSING_VALUE or not interpreter.misses_helper:
+            yield stop
+
+
+def _may_prevent(key: str, stop: HelmStop) -> bool:
+    """Return whether setting a key may replace the value of a stop, or create the section that it misses."""
+    creates_section = stop.cause is Cause.MISSING_VALUE and key.startswith(f"{stop.key}.")
+    return creates_section or f"{stop.key}.".startswith(f"{key}.")
 
 
 def _mark_as_lacking_defaults(values: object) -> None:

@@ -15,6 +15,8 @@ _RENAMING = ("nameOverride", "fullnameOverride")
 """These keys are in the names of all objects of a chart, so they are the origin of none."""
 _ALL_UNKNOWN = re.compile(rf"(?:{UNKNOWN_TEXT})+|\$\{{\w{{1,99}}\}}|\$[A-Z_]{{2,99}}|{TOKEN.pattern}")
 """Matches a text that is wholly unknown, or a variable that the pipeline fills in."""
+_PLACEHOLDER = re.compile(rf"{UNKNOWN_TEXT}|\$[{{(A-Z_]|<path:|^(?:ref\+|ENC\[|__\w)|{TOKEN.pattern}")
+"""Matches an unknown piece, a pipeline's variable, or a reference to a secret that a deployment tool resolves."""
 
 
 class Text(str):
@@ -66,6 +68,8 @@ class Table(dict[str, Any]):
     """Whether it was merged with something unknown, which may have more keys."""
     lacks_defaults = False
     """Whether it is for a dependency that is missing, whose defaults may have more keys."""
+    zero: object = None
+    """What a missing key gives: "" in a map of strings, and `MISSING` in an object that is only partly modelled."""
     methods: Mapping[str, Callable[..., object]] = frozendict()
     """All that a template can call on an object, such as `Get` of `.Files`."""
 
@@ -118,6 +122,11 @@ def is_undecided(value: object) -> bool:
     return isinstance(value, str) and len(value) < 120 and _ALL_UNKNOWN.fullmatch(value) is not None
 
 
+def is_placeholder(value: object) -> bool:
+    """Return whether a value is a text that Helm won't get as it is, so that not even its type is certain."""
+    return isinstance(value, str) and _PLACEHOLDER.search(value, 0, 4096) is not None
+
+
 def text_at(text: str, place: Part | None) -> Text:
     """Return the text with `place` as its origin."""
     result = Text(text)
@@ -146,6 +155,14 @@ def with_methods(fields: Mapping[str, Any], **methods: Callable[..., object]) ->
     """Return a map of the fields on which templates can call these methods."""
     table = Table(fields)
     table.methods = methods
+    table.zero = MISSING
+    return table
+
+
+def with_zero(fields: Mapping[str, Any], zero: object) -> Table:
+    """Return a map of the fields in which a missing key gives `zero`."""
+    table = Table(fields)
+    table.zero = zero
     return table
 
 

@@ -9,10 +9,11 @@ from functools import reduce
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.placeholders import read_template
 from archlint.importers.reading.yaml_tree import read_yaml
-from archlint.production.parts import UNKNOWN, Origin, Part, SourceError, SourceFile
+from archlint.production.parts import UNKNOWN, Origin, Part, SourceError, SourceFile, SyntaxFault
 
 MAX_VALUES = 100_000
 _COMMENT = re.compile(r"\n[ \t]*(?:#[^\n]*)?(?=\r?\n)")
+_MISTYPED_ENTRY = re.compile(r"[\w.-]{1,200}(?: ?[:=]| \w{1,200}$)")
 COUNTS = ("replicaCount", "replicas")
 _WORDS_OF_YAML_1_1 = {
     spelled: flag
@@ -59,8 +60,13 @@ def _documents_in(file: SourceFile) -> tuple[Part, ...]:
             documents = read_template(file)
         except SourceError:
             raise error from None
-    if not all(document.is_mapping for document in documents):
-        raise SourceError(file.name, "a values file must be a mapping of keys to values")
+    for document in documents:
+        if not document.is_mapping:
+            # Any other text may be encrypted, or a pointer to the real file.
+            is_mistake = document.is_list or _MISTYPED_ENTRY.match(document.text() or "")
+            raise (SyntaxFault if is_mistake else SourceError)(
+                file.name, "a values file must be a mapping of keys to values"
+            )
     return documents or (placed({}, Origin(file, 0, 0)),)
 
 
