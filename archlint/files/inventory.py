@@ -60,6 +60,8 @@ class Entry(Struct, frozen=True):
     """The rule of selection that decided its role."""
     is_secret: bool = False
     """For an unread entry: whether it is only a value that the pipeline supplies, so it hides no object."""
+    awaits_values: bool = False
+    """For a rejected entry: whether it only asks for values, which whoever deploys it may pass from elsewhere."""
 
 
 class UnreadPart(Struct, frozen=True):

@@ -45,7 +45,7 @@ class CoverageDiff:
         unread = [
             entry
             for entry in _unread_only_in(self._head_inventory, self._base_inventory)
-            if entry.is_rejected or self._may_hold_vanished(entry)
+            if self._is_certainly_rejected(entry) or self._may_hold_vanished(entry)
         ]
         if not self.vanished or self._loses_only_plain_objects:
             return unread
@@ -53,6 +53,12 @@ class CoverageDiff:
         if unread or skipped:
             return [*unread, *map(_with_reason, skipped)]
         return self._lost_within_read_files()
+
+    def _is_certainly_rejected(self, entry: Entry) -> bool:
+        """Return whether a part can't be deployed. A pipeline may supply a secret, or the values of a new chart."""
+        if not entry.awaits_values:
+            return entry.is_rejected
+        return not entry.is_secret and any(known.path == entry.path for known in self._base_inventory.entries)
 
     def _parts_skipped_whole(self) -> list[Entry]:
         """Return the skipped parts that were production in the base, or into which production files have moved."""

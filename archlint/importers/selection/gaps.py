@@ -46,6 +46,7 @@ class Gap(Struct, frozen=True):
     is_auxiliary: bool = False
     """Whether `auxiliary_parts.tsv` lists it. Then only its removal or reduction makes a verdict "Incomplete"."""
     is_secret: bool = False
+    awaits_values: bool = False
     is_modelled: bool = False
     """Whether a built-in model stands in for it. Then adding or removing it is checked, and only edits count."""
     chart: tuple[str, str] | None = None
@@ -86,4 +87,5 @@ class Gap(Struct, frozen=True):
             is_other_version=self.is_other_version,
             subject=self.subject,
             is_secret=self.is_secret,
+            awaits_values=self.awaits_values,
         )

@@ -272,6 +272,11 @@ class Chart:
         return has_file and self._loader.values(self.path_of("values.yaml")) is None
 
     @property
+    def has_metadata(self) -> bool:
+        """Return whether `Chart.yaml` can be read. It may still be empty."""
+        return bool(self.metadata.value) or self._loader.values(self.path_of("Chart.yaml")) is not None
+
+    @property
     def name(self) -> str:
         """Return the name in `Chart.yaml`, or else the name of the folder."""
         return self.metadata["name"].text() or posixpath.basename(self.path) or "chart"

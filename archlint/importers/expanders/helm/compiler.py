@@ -120,15 +120,23 @@ class Compiler:
         self._is_dot_an_item = False
 
     def block(self, body: nodes.ListNode | None) -> Statement:
-        """Compile a list of nodes into one statement, with its own scope of variables."""
-        outer_scope = dict(self._scope)
-        statements = [self._compile_statement(node) for node in body.nodes] if body else []
-        self._scope = outer_scope
-        steps = 1 + len(statements)
+        """Return one statement for a list of nodes, with its own scope of variables.
+
+        The nodes are compiled when it first runs, because most branches of a chart never do.
+        """
+        children = body.nodes if body else ()
+        scope = dict(self._scope)
+        is_dot_an_item = self._is_dot_an_item
+        statements: list[Statement] = []
+        steps = 1 + len(children)
 
         def run(frame: Frame, dot: object) -> str | None:
             """Run the statements in order, and return `break` or `continue` if one of them does."""
             frame.host.budget.spend(steps)
+            if children and not statements:
+                self._scope = dict(scope)
+                self._is_dot_an_item = is_dot_an_item
+                statements[:] = map(self._compile_statement, children)
             for statement in statements:
                 if jump := statement(frame, dot):
                     return jump
@@ -388,9 +396,10 @@ def _call_expression(name: str, arguments: Sequence[Expression], terms: _Terms) 
             value = values[parameter.position]
             if type(value) not in parameter.types:
                 host.stop(stop_for_argument(name, parameter.kind, value, terms.described()[parameter.position]))
+        result = host.call(name, values)
         if check and (stop := check(name, values, described)):
             host.stop(stop)
-        return host.call(name, values)
+        return result
 
     def and_or(frame: Frame, dot: object) -> object:
         """Return the result of `and` or `or`, which is undecided if only undecided arguments could decide it."""

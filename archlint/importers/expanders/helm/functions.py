@@ -5,7 +5,7 @@ from __future__ import annotations
 import operator
 import re
 import tomllib
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 from urllib.parse import quote_plus
 
@@ -163,6 +163,11 @@ def _deep_equal(first: object, second: object) -> bool:
     return first == second and kind_of(first) == kind_of(second)
 
 
+def _has(item: object, items: Iterable[object] | None) -> bool:
+    """Return whether a list has an item. gotpl's own comparison would tell a text with an origin from a plain one."""
+    return any(_deep_equal(item, other) for other in items or ())
+
+
 def _deep_copy(value: object) -> object:
     """Return a deep copy of a value that keeps origins and methods."""
     if not isinstance(value, dict | list):
@@ -304,7 +309,13 @@ _COMPUTING: Mapping[str, Callable[..., object]] = {
     **dict.fromkeys(("toYaml", "mustToYaml", "toYamlPretty"), to_yaml),
     "keys": lambda *maps: [key for mapping in maps for key in mapping or ()],
     "concat": lambda *lists: [item for items in lists if isinstance(items, list) for item in items],
-    "has": lambda item, items: any(_deep_equal(item, other) for other in items or ()),
+    **dict.fromkeys(("has", "mustHas"), _has),
+    **dict.fromkeys(
+        ("without", "mustWithout"), lambda items, *omitted: [item for item in items if not _has(item, omitted)]
+    ),
+    **dict.fromkeys(
+        ("uniq", "mustUniq"), lambda items: [item for index, item in enumerate(items) if not _has(item, items[:index])]
+    ),
     "eq": lambda first, *others: first in others,
     "ne": operator.ne,
     "deepEqual": _deep_equal,

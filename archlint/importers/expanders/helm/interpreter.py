@@ -28,6 +28,7 @@ from archlint.importers.expanders.helm.traced import (
     place_of,
     text_at,
     traced,
+    with_zero,
     without_gaps,
 )
 from archlint.importers.reading.expanded import placed
@@ -297,7 +298,10 @@ class Interpreter:
         if not isinstance(text, str):
             return kind()
         self.budget.spend_on(text)
-        documents = self.parsed_output(text).documents
+        output = self.parsed_output(text)
+        documents = output.documents
+        if output.has_definition and not documents and kind is dict:
+            return with_zero({"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition"}, MISSING)
         if documents and isinstance(documents[0].value, kind):
             return traced(documents[0])
         return MISSING if is_unknown(text) else kind()

@@ -47,6 +47,8 @@ class Output:
         self.fault = ""
         """Why a document was left out as no YAML."""
         self.has_unknown_document = False
+        self.has_definition = False
+        """Whether a CustomResourceDefinition was left out."""
         self._lines = text.split("\n")
         budget.spend(len(self._lines))
         self._budget = budget
@@ -116,6 +118,7 @@ class Output:
             self._document_start = start
             is_crd = _DEFINITION.search(self._text, start, end)
             if is_crd and self._text.find(OLD_DEFINITION, start, end) < 0 and _scans(self._text[start:end]):
+                self.has_definition = True
                 continue
             try:
                 documents = _parse_document(self._text[start:end])

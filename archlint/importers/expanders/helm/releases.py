@@ -176,7 +176,7 @@ class Charts:
         real_charts = [chart for chart in self._charts if not chart.is_aside]
         subcharts = {dependency.chart for chart in real_charts for dependency in chart.dependencies}
         top_charts = [chart for chart in real_charts if chart not in subcharts]
-        return [chart for chart in top_charts if chart.metadata.value and not chart.is_library]
+        return [chart for chart in top_charts if chart.has_metadata and not chart.is_library]
 
     @cached_property
     def _values_files(self) -> ValuesFiles:

@@ -35,6 +35,8 @@ class Outcome(Struct):
     """For the inventory: path, form, reason, advice, and whether Helm rejects it too."""
     secrets: list[tuple[str, str]] = field(default_factory=list)
     """The name and the reason of each required value that only the pipeline has."""
+    only_asks_for_values: bool = False
+    """Whether Helm stops only where the chart asks for a value, as with `required`."""
     files: dict[tuple[Chart, str], str] = field(default_factory=dict)
     """What `.Files` gave, in the order of asking."""
     is_cut_short: bool = False
@@ -102,4 +104,5 @@ def cached_rendering(
 def _cache_entry(outcome: Outcome, work: object, packer: Packer) -> list[Any]:
     """Return an outcome and the work that it took as data for JSON."""
     other_fields = outcome.lacks_library, outcome.misses_helper, outcome.lost, outcome.undecided, outcome.unread
-    return [work, packer.packed(outcome.documents), packer.packed(outcome.hidden), *other_fields, outcome.secrets]
+    stop_fields = outcome.secrets, outcome.only_asks_for_values
+    return [work, packer.packed(outcome.documents), packer.packed(outcome.hidden), *other_fields, *stop_fields]

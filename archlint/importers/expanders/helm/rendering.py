@@ -144,15 +144,24 @@ class Rendering:
     def _report_gaps(self, outcome: Outcome) -> None:
         """Report the unread templates, the missing secrets and the safeguards under unknown conditions."""
         chart = self._root.chart
+        has_known_values = self._release.is_declared or bool(self._release.values)
+        awaits_values = outcome.only_asks_for_values and not has_known_values
         for path, form, reason, advice, is_rejected in outcome.unread:
-            gap = Gap(path, form, reason, advice, is_rejected=is_rejected)
+            gap = Gap(
+                path,
+                form,
+                reason,
+                advice,
+                is_rejected,
+                awaits_values=awaits_values and (path, form) == (chart.path, CHART),
+            )
             self._repository.skip(gap)
             if path == chart.path and not is_rejected:
                 # The value that Helm may reject can be in a file outside the chart.
                 self._repository.skip(gap.also_fed_by(extent_of_values(self._release.values)))
         for name, reason in outcome.secrets:
             gap = Gap(chart.path, "Helm value", reason, VALUES_ADVICE, name=name, is_rejected=True, is_secret=True)
-            self._repository.skip(gap)
+            self._repository.skip(replace(gap, awaits_values=True))
         if outcome.hidden:
             lines = frozenset().union(*(extent_of_block(part.origin) for part in outcome.hidden))
             reason = "an unknown value decides whether the chart uses these lines"
@@ -161,7 +170,7 @@ class Rendering:
     def _report_invalid_metadata(self, charts: Iterable[Chart]) -> None:
         """Report each `Chart.yaml` that Helm can't load. One that doesn't parse was reported when it was read."""
         for chart in charts:
-            if chart.anchor is None and chart.metadata.value and (fault := next(metadata_faults(chart.metadata), "")):
+            if chart.anchor is None and chart.has_metadata and (fault := next(metadata_faults(chart.metadata), "")):
                 self._repository.skip(Gap(chart.path_of("Chart.yaml"), CHART, fault, is_rejected=True))
 
     @cached_property
@@ -210,6 +219,7 @@ class Rendering:
         """Record each missing secret as an unknown value, and the chart as unread if Helm stops for anything else."""
         # One entry of each sort is enough, because a missing values file stops many templates. A mistake in a template
         # has its own form, so that it counts as new in a chart that already lacked values.
+        faults: list[HelmStop] = []
         reasons: dict[tuple[str, bool], str] = {}
         for stop, template in self._stops.items():
             if self._may_be_prevented(stop):
@@ -219,8 +229,14 @@ class Rendering:
             if stop.cause is Cause.MISSING_VALUE and self._is_for_secret(stop):
                 self._outcome.secrets.append((stop.key or template, reason))
             else:
+                faults.append(stop)
                 is_certain = not stop.is_guess and (is_in_template or self._has_all_layers)
                 reasons.setdefault((TEMPLATE if is_in_template else CHART, is_certain), reason)
+        # A value that the chart asks for may also be missing in other places.
+        asked = {stop.key for stop in faults if stop.cause is Cause.MISSING_VALUE and stop.message}
+        self._outcome.only_asks_for_values = all(
+            stop.cause is Cause.MISSING_VALUE and stop.key in asked for stop in faults
+        )
         for (form, is_certain), reason in reasons.items():
             advice = "fix the template" if form == TEMPLATE else f"fix the template or its values, or {VALUES_ADVICE}"
             self._outcome.unread.append((self._root.chart.path, form, reason, advice, is_certain))

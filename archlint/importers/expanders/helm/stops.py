@@ -20,7 +20,8 @@ class Cause(Enum):
 class HelmStop(Struct, frozen=True):
     """Why Helm would stop. `key` is the missing value or helper, if known.
 
-    `message` is the chart's own, and is never shown. With `is_guess`, an unknown value decides whether Helm gets there.
+    `message` is the chart's own if it asks for the value, and is never shown.
+    With `is_guess`, an unknown value decides whether Helm gets there.
     """
 
     reason: str

@@ -12,7 +12,19 @@ from archlint.importers.expanders.helm.values import as_helm_reads
 from archlint.production.parts import Part
 
 _LISTS = ("dependencies", "keywords", "maintainers", "sources")
-_TEXTS = ("apiVersion", "appVersion", "condition", "description", "home", "icon", "kubeVersion", "name", "tags", "type", "version")
+_TEXTS = (
+    "apiVersion",
+    "appVersion",
+    "condition",
+    "description",
+    "home",
+    "icon",
+    "kubeVersion",
+    "name",
+    "tags",
+    "type",
+    "version",
+)
 _ALIAS = re.compile(r"[\w-]*")
 _MAY_BE_REPLACED = re.compile(r"[$@%#<{_]|[A-Z]{3}")
 """Matches the signs of a placeholder that a pipeline replaces before it packages the chart."""

@@ -52,13 +52,14 @@ def _stops_of(error: ValidationError, prefix: str) -> Iterator[HelmStop]:
     if error.validator == "required":
         for key in rule:
             if key not in instance:
-                yield HelmStop(f"requires `{path}{key}`, which has no value", Cause.MISSING_VALUE, f"{path}{key}")
+                reason = f"requires `{path}{key}`, which has no value"
+                yield HelmStop(reason, Cause.MISSING_VALUE, f"{path}{key}", error.message)
         return
     key = path.removesuffix(".")
     subject = f"`{key}`" if key else "the values"
     # An empty default often stands for a value that the pipeline supplies.
     cause = Cause.MISSING_VALUE if instance in (None, "") else Cause.WRONG_VALUE
-    yield HelmStop(f"rejects {subject} with its `{error.validator or 'false'}` rule", cause, key)
+    yield HelmStop(f"rejects {subject} with its `{error.validator or 'false'}` rule", cause, key, error.message)
 
 
 class _Validation:

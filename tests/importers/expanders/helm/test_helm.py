@@ -89,7 +89,7 @@ def test_values_keep_their_places_in_an_application_of_argo(tmp_path):
 def test_what_is_missing_costs_one_value(tmp_path, action):
     rendered = Rendered(tmp_path, {"Chart.yaml": CHART, "templates/a.yaml": config_map(action) + "  other: 1\n"})
     assert rendered["ConfigMap", "settings"]["data"].value == {"result": UNKNOWN, "other": 1}
-    stops = any(words in action for words in ("required", "database", "include"))
+    stops = any(words in action for words in ("required", "database", "include", "index", "div"))
     assert [entry.is_rejected for entry in rendered.repository.inventory.of("unread")] == [True] * stops
 
 
