@@ -451,8 +451,7 @@ def _field_expression(
             if not isinstance(value, dict):
                 frame.host.stop(_stop_for_field(value, fields, position))
                 return value if is_unknown(value) else MISSING
-            is_table = isinstance(value, Table)
-            if is_table and field in value.methods:
+            if isinstance(value, Table) and field in value.methods:
                 argument_values = [argument(frame, dot) for argument in arguments] if position == len(fields) else []
                 value = _call_method(frame.host, field, value.methods[field], argument_values)
             elif field in _METHODS_OF_VALUES and field not in value:
@@ -463,7 +462,7 @@ def _field_expression(
             elif field in value:
                 value = value[field]
             else:
-                frame.lacks_default = is_table and value.lacks_defaults
+                frame.lacks_default = isinstance(value, Table) and value.lacks_defaults
                 frame.host.unseen_defaults += frame.lacks_default
                 value = entry_of(value, field)
         return value
@@ -476,8 +475,6 @@ def _stop_for_field(value: object, fields: Sequence[str], position: int) -> Helm
     parent_fields = fields[: position - 1]
     path = ".".join(fields)
     if value is None:
-        if parent_fields[-1] == "global":  # Helm adds that section if the chart is installed as a subchart
-            return None
         reason = f"reads a field of `.{'.'.join(parent_fields)}`, which has no value"
         return HelmStop(reason, Cause.MISSING_VALUE, path.removeprefix("Values."))
     if noun := noun_of(value):

@@ -354,6 +354,8 @@ class Rendering:
         """Yield each subchart and then the chart itself, with its templates' context: `.Values` and so on."""
         release = self._release
         delete_null_defaults(values, instance.chart.values.value)
+        if instance is not self._root and values.get("global") is None:
+            values["global"] = Table()  # Helm gives every subchart that section
         for dependency in instance.chart.dependencies:
             section = values.get(dependency.key)
             if not isinstance(section, dict) and (noun := noun_of(section)):

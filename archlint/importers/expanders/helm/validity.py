@@ -84,3 +84,15 @@ def document_faults(documents: Iterable[Part]) -> Iterator[str]:
             for key in ("apiVersion", "kind"):
                 if document.value.get(key) in (None, ""):
                     yield f"renders a document without `{key}`"
+            if _lacks_name(document):
+                yield "renders an object without `metadata.name`"
+
+
+def _lacks_name(document: Part) -> bool:
+    """Return whether an object certainly has no key for its name. A list of objects needs none."""
+    metadata = document["metadata"]
+    if "items" in document.value or metadata.is_unknown:
+        return False
+    if not metadata.is_mapping:
+        return metadata.value is None
+    return not metadata.value.is_open and metadata.value.keys().isdisjoint(("name", "generateName"))

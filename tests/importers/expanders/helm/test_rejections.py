@@ -109,12 +109,21 @@ CRD = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nspec
         ("values.schema.json", '{"required": ["host"]}', '{"required": ["text"]}'),
         ("templates/a.yaml", "some text", "# a comment\n---\n"),
         ("templates/a.yaml", "kind: ConfigMap", config_map("a")),  # `helm install` needs both keys
+        ("templates/a.yaml", "apiVersion: v1\nkind: Secret", "apiVersion: v1\nkind: List\nitems: []"),
         ("templates/a.yaml", CRD + "[", CRD + "{}"),
     ],
 )
 def test_a_file_is_rejected_as_in_helm(tmp_path, name, wrong, right):
     assert is_rejected(tmp_path / "wrong", {name: wrong})
     assert not is_rejected(tmp_path / "right", {name: right})
+
+
+def test_only_a_subchart_always_has_global_values(tmp_path):
+    reader = notes(".Values.global.registry")
+    assert is_rejected(tmp_path / "wrong", reader)
+    assert not is_rejected(
+        tmp_path / "right", below("charts/mail", {"Chart.yaml": CHART.replace("shop", "mail"), **reader})
+    )
 
 
 def test_a_definition_may_pass_through_from_yaml(tmp_path):
