@@ -12,7 +12,7 @@ from archlint.files.import_cache import Memory
 from archlint.files.log import debug
 from archlint.importers.expanders.helm.budget import Budget, text_key
 from archlint.importers.expanders.helm.builtin_objects import text_of
-from archlint.importers.expanders.helm.chart import Chart
+from archlint.importers.expanders.helm.chart import SCHEMA, Chart
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.packing import Packer
 from archlint.production.parts import Part
@@ -35,6 +35,8 @@ class Outcome(Struct):
     """For the inventory: path, form, reason, advice, and whether Helm rejects it too."""
     secrets: list[tuple[str, str]] = field(default_factory=list)
     """The name and the reason of each required value that only the pipeline has."""
+    only_asks_for_values: bool = False
+    """Whether Helm stops only where the chart asks for a value, as with `required`."""
     files: dict[tuple[Chart, str], str] = field(default_factory=dict)
     """What `.Files` gave, in the order of asking."""
     is_cut_short: bool = False
@@ -48,7 +50,7 @@ def cached_rendering(
 
     `facts` are all that `render` knows besides the files of the `charts` and the `values`.
     """
-    files = [(name, chart.file(name)) for chart in charts for name in (*chart.loaded, "Chart.yaml")]
+    files = [(name, chart.file(name)) for chart in charts for name in (*chart.loaded, "Chart.yaml", SCHEMA)]
     packer = Packer(file for _, file in files if file)
     parts = [
         values,
@@ -102,4 +104,5 @@ def cached_rendering(
 def _cache_entry(outcome: Outcome, work: object, packer: Packer) -> list[Any]:
     """Return an outcome and the work that it took as data for JSON."""
     other_fields = outcome.lacks_library, outcome.misses_helper, outcome.lost, outcome.undecided, outcome.unread
-    return [work, packer.packed(outcome.documents), packer.packed(outcome.hidden), *other_fields, outcome.secrets]
+    stop_fields = outcome.secrets, outcome.only_asks_for_values
+    return [work, packer.packed(outcome.documents), packer.packed(outcome.hidden), *other_fields, *stop_fields]
