@@ -6,9 +6,9 @@ import posixpath
 from collections.abc import Iterator, Sequence
 from functools import partial
 
+from archlint.common.yaml_scalars import parse_scalar
 from archlint.files.paths import with_slashes
 from archlint.importers.expanders.gitops.cluster import Cluster
-from archlint.importers.expanders.gitops.substitution import parse_scalar
 from archlint.importers.expanders.gitops.values import assignments
 from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.helm.chart_marks import charts_named
