@@ -4,7 +4,7 @@ Start at `model.py`. Its `Production` is one revision in one environment. Import
 
 - Values: `parts.py` holds a file's content with positions, and `certainty.py` tells known values from unknown ones.
   `quantities.py` parses Kubernetes quantities, and `embedded_settings.py` the flags or configuration inside a value.
-- Kubernetes: `objects.py`, `workloads.py`, `containers.py`, `selectors.py`, `references.py` and `placement.py`.
+- Kubernetes: `objects.py`, `workloads.py`, `containers.py`, `selectors.py` and `placement.py`.
   `charts.py` has rendered Helm releases, and `inputs.py` the values given to charts and modules.
 - Cloud resources: `resources.py`, their `values.py` and `defaults.py`, the types that hold data (`stores.py`), and
   CloudWatch alarms (`monitoring.py`).
@@ -12,6 +12,10 @@ Start at `model.py`. Its `Production` is one revision in one environment. Import
   schedulers, and `data_directories.py` says where a database keeps its data.
 - Reporting: `identity.py` gives each thing an address, `naming.py` names it in a sentence, and `findings.py` has the
   finding that its checks yield.
+- Validity: `shapes.py` compares an object, or a Compose file or kustomization (`documents.py`), with its schema.
+  `references.py` follows names, with `object_references.py` and `defined_names.py` for Kubernetes.
+- Datastores' servers: `servers.py`, their `images.py` and `image_tags.py`, and which new version is safe
+  (`store_versions.py`, `server_changes.py`).
 - Faulty settings: `verdicts/` finds safeguards that are configured but don't work, and `conflicts.py` finds settings
   that a platform rejects together.
 

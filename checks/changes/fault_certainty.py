@@ -23,11 +23,16 @@ class Certainty(Enum):
 
 
 def certainty_of(fault: Fault, edit: Edited, revisions: Revisions) -> Certainty:
+    old, new = edit
     if fault.problem is Problem.UNKNOWN_FIELD:
-        return _of_unknown_field(fault.node, edit)
-    if fault.problem is Problem.MISSING:
-        return _of_missing_field(fault, edit, revisions)
-    return Certainty.SURE
+        certainty = _of_unknown_field(fault.node, edit)
+    elif fault.problem is Problem.MISSING:
+        certainty = _of_missing_field(fault, edit, revisions)
+    else:
+        certainty = Certainty.LIKELY if _may_be_overridden(fault.node, edit) else Certainty.SURE
+    # A change that makes a broken file readable may only reveal an old mistake.
+    is_revealed = old is None and new.file.name in revisions.before.unread
+    return Certainty.LIKELY if is_revealed and certainty is Certainty.SURE else certainty
 
 
 def former_place(field: Node, edit: Edited) -> Node | None:
@@ -58,6 +63,16 @@ def _valid_uses(field: Node, document: Validated) -> Iterator[Node]:
     return (node for node in document.nodes if node.part.name == field.part.name and not node.is_unknown_field)
 
 
+def _may_be_overridden(node: Node, edit: Edited) -> bool:
+    """Return whether a value is a word from a chart's values that `--set` may replace, such as `set_by_ci`."""
+    old, new = edit
+    value = node.part.value
+    is_word = isinstance(value, str) and not any(map(str.isdigit, value)) and " " not in value
+    if not is_word or not new.is_template or node.part.file is new.file:
+        return False
+    return not any(known.part and known.steps == node.steps for known in (old.nodes if old else ()))
+
+
 def _of_unknown_field(field: Node, edit: Edited) -> Certainty:
     _, new = edit
     holder = _shape_around(field)
@@ -82,7 +97,7 @@ def _of_missing_field(fault: Fault, edit: Edited, revisions: Revisions) -> Certa
     if new.is_template and any(key in holder.part.value for key in keys):
         return Certainty.LIKELY
     if old is None and isinstance(new.source, Object):
-        is_patch = "patch" in new.source.file.name.lower()
+        is_patch = "patch" in new.file.name.lower()
         if is_patch or _is_usual(fault, new.source, revisions):
             return Certainty.UNLIKELY
     return Certainty.SURE

@@ -7,7 +7,14 @@ from typing import NamedTuple
 
 from archlint.checks.changes.fault_certainty import Certainty, certainty_of, former_place, similar_field
 from archlint.checks.changes.new_faults import Edited, Validated
-from archlint.checks.changes.unusable_resources import BELOW_REQUEST, INVALID, MILLIBYTES, TOO_SMALL, request_for
+from archlint.checks.changes.unusable_resources import (
+    BELOW_REQUEST,
+    INVALID,
+    MILLIBYTES,
+    NO_NUMBER,
+    TOO_SMALL,
+    request_for,
+)
 from archlint.checks.kubernetes.invalid_quantities import valid_form
 from archlint.knowledge.deployment_schemas import Shape
 from archlint.plugin import ERROR, INFO, WARNING, Trait
@@ -31,6 +38,7 @@ _TYPE_NAMES = {
 }
 _PLAIN_STEP = re.compile(r"\[?[\w./-]{0,100}\]?")
 _SHOWN_STEPS = 3
+_CONDITION = ", unless the deploy replaces the value"
 
 
 class _Wording(NamedTuple):
@@ -44,6 +52,7 @@ def finding_of(fault: Fault, edit: Edited, revisions: Revisions) -> FileFinding:
     certainty = certainty_of(fault, edit, revisions)
     wording = _wording(fault, edit, certainty)
     node = fault.node
+    is_hedged = fault.problem in (Problem.MISSING, Problem.UNKNOWN_FIELD)
     is_own_key = fault.problem is not Problem.MISSING and isinstance(node.part.name, str)
     return FileFinding(
         at=_origin(fault),
@@ -52,7 +61,7 @@ def finding_of(fault: Fault, edit: Edited, revisions: Revisions) -> FileFinding:
         key=" ".join(filter(None, (fault.problem.value, _joined(node.steps), fault.detail))),
         severity=_SEVERITIES[certainty],
         summary=wording.summary,
-        message=wording.message,
+        message=wording.message + (_CONDITION if certainty is Certainty.LIKELY and not is_hedged else ""),
         remedy=wording.remedy,
         quoted=(_plain(str(node.part.name)),) if is_own_key else tuple(fault.detail.split("|")),
         traits=(Trait.GUESS,) if certainty is Certainty.LIKELY else (),
@@ -183,6 +192,9 @@ def _unusable_resource(fault: Fault, document: Validated) -> _Wording:
     path = _path(node)
     setting = f"`{path}: {text}`"
     subject = _subject(document)
+    if fault.detail == NO_NUMBER:
+        message = f"Kubernetes rejects {subject} because `{path}` isn't a quantity"
+        return _Wording(f"`{path}` isn't a quantity", message, "Use a number, or correct the key's indentation.")
     if fault.detail == INVALID:
         message = f"Kubernetes rejects {subject} because {setting} isn't a valid quantity"
         return _Wording(f"invalid quantity {setting}", message, f"Use {valid_form(str(node.part.name), text)}.")

@@ -11,7 +11,7 @@ from archlint.production.changes import Revisions
 from archlint.production.documents import COMPOSE_FILE, KUSTOMIZATION, UNIDENTIFIED_OBJECT, Document
 from archlint.production.model import Production, documents_of, hooks_of
 from archlint.production.objects import Object, owners_of
-from archlint.production.parts import Part
+from archlint.production.parts import Part, SourceFile
 from archlint.production.workloads import KNATIVE, SERVING
 lazy from archlint.checks.changes.unusable_resources import INVALID, resource_faults
 lazy from archlint.knowledge.deployment_schemas import kinds, shape_named
@@ -49,6 +49,11 @@ class Validated:
             return True
         origin = self.source.part.written_key("apiVersion")
         return _YAML_KEY.match(origin.file.text, origin.start) is not None
+
+    @property
+    def file(self) -> SourceFile:
+        """Return the file in which it is written, which may be a template."""
+        return self.source.file if isinstance(self.source, Object) else self.source.part.file
 
     @property
     def is_compose_file(self) -> bool:
@@ -201,11 +206,8 @@ def _other_sources(production: Production) -> dict[Hashable, Object | Document]:
 
 def _beyond(faults: Sequence[Fault], others: Sequence[Fault]) -> Iterator[Fault]:
     """Yield the faults that have no counterpart at the same place among the others."""
-    remaining = Counter(map(_place, others))
-    for fault in faults:
-        remaining[_place(fault)] -= 1
-        if remaining[_place(fault)] < 0:
-            yield fault
+    places = set(map(_place, others))
+    return (fault for fault in faults if _place(fault) not in places)
 
 
 def _place(fault: Fault) -> Hashable:

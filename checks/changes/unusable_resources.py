@@ -8,9 +8,10 @@ from decimal import Decimal
 from archlint.knowledge.deployment_schemas import QUANTITY
 from archlint.production.parts import Part
 from archlint.production.quantities import docker_bytes, has_invalid_unit, quantity
-from archlint.production.shapes import Fault, Node, Problem
+from archlint.production.shapes import Fault, Node, Problem, is_placeholder
 
-INVALID, MILLIBYTES, TOO_SMALL, SIZE_AS_CPU, BELOW_REQUEST = "invalid", "millibytes", "small", "size", "below-request"
+INVALID, NO_NUMBER, MILLIBYTES = "invalid", "no-number", "millibytes"
+TOO_SMALL, SIZE_AS_CPU, BELOW_REQUEST = "small", "size", "below-request"
 
 _SIZES = ("memory", "storage", "ephemeral-storage", "sizeLimit")
 _DOCKER_LIMITS = (("compose.service", "mem_limit"), ("compose.deployment.resources.limits", "memory"))
@@ -55,8 +56,11 @@ def _fault_of_docker_limit(node: Node) -> str:
 def _fault_of_quantity(node: Node) -> str:
     part = node.part
     amount = _amount(part)
+    if has_invalid_unit(part):
+        return INVALID
     if amount is None:
-        return INVALID if has_invalid_unit(part) else ""
+        is_text = isinstance(part.value, str) and part.text() is not None
+        return NO_NUMBER if is_text and not is_placeholder(part) else ""
     text = part.text() or ""
     # Kubernetes prints 1.2Gi as `1288490188800m`, so the suffix alone is no mistake.
     if part.name in _SIZES and 0 < amount < _MEBIBYTE:

@@ -80,6 +80,7 @@ resource "kubernetes_deployment" "web" {
 }
 """
 SERVICE = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: {app: web}, ports: [%s]}\n"
+IGNORE = "«¦  # archlint: ignore[CHG012] a script adds the quotes»"
 SIDECAR = "\n        - {name: proxy, image: shop/proxy:1}"
 
 
@@ -127,6 +128,11 @@ def compose(lines="", name="compose.yaml"):
 
 
 BLOCKED = {
+    "word instead of a port": ("type", chart("ports: [{containerPort: {{ .Values.port }} }]", "port: «80¦http»")),
+    "field moved into the limits": (
+        "resources",
+        plain("resources:\n            limits:\n              cpu: 1\n«¦    »          imagePullPolicy: Always"),
+    ),
     "boolean variable": ("type", plain(variable('«"1"¦true»'))),
     "number that replaces an equal boolean": ("type", plain("stdin: «true¦1»")),
     "unquoted yes": ("type", plain(variable('«"yes"¦yes»'))),
@@ -193,6 +199,8 @@ BLOCKED = {
     "millibytes in Terraform": ("resources", {"main.tf": TERRAFORM % "512«Mi¦m»"}),
 }
 REVIEWED = {
+    "word that a flag may replace": chart("«¦ports: [{containerPort: {{ .Values.port }} }]»", "port: set_by_ci"),
+    "mistake that a repair reveals": plain(variable("1") + "\n«\t¦          »stdin: true"),
     "misspelt field": plain("«¦imagePullPolcy: Always»"),
     "new field in the wrong place": plain("«¦serviceAccountName: web»"),
     "blank in a template": chart("«¦ports: [{containerPort: {{ .Values.port }} }]»", "port: ''"),
@@ -279,14 +287,29 @@ def test_a_template_that_repeats_a_mistake_has_one_finding(archlint):
     assert [(finding["file"], finding["line"]) for finding in findings] == [("chart/templates/web2.yaml", 15)]
 
 
+def test_a_hook_needs_its_volume(archlint):
+    change(chart(job=HOOK % ("pre-upgrade", "«¦volumeMounts: [{name: data, mountPath: /data}]»")))
+    result = archlint("gate", "HEAD")
+    assert (result.code, "CHG003" in result.out) == (1, True)
+
+
 def test_a_value_is_not_printed(archlint):
     change(added("{apiVersion: v1, kind: Secret, metadata: {name: keys}, stringData: {pin: 48151623}}"))
     result = archlint("gate", "HEAD", "--format", "json")
     assert (result.code, "48151623" in result.out) == (1, False)
 
 
-def test_an_ignore_comment_accepts_it(archlint):
-    change(plain(variable("«a¦1»") + "«¦  # archlint: ignore[CHG012] a script adds the quotes»"))
+@pytest.mark.parametrize(
+    "files",
+    [
+        plain(variable("«a¦1»") + IGNORE),
+        compose(f"    user: «app¦1000»{IGNORE}"),
+        kustomized(more=f"images: [{{name: shop/web, newTag: «v1¦2»}}]{IGNORE}"),
+    ],
+    ids=["object", "Compose", "kustomization"],
+)
+def test_an_ignore_comment_accepts_it(archlint, files):
+    change(files)
     assert archlint("gate", "HEAD", "--allow-new-ignores").code == 0
 
 

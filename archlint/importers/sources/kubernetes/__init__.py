@@ -64,7 +64,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     draft_objects(objects, draft, sources.searched, is_all_read=not (excluded or has_gaps))
     _skip_objects_without_kind(sources, draft)
     for file in sources.files:
-        documents_of(draft.production).extend(unidentified_objects(file.documents))
+        if not isinstance(file, AppliedObjects):  # the expanders report their own
+            documents_of(draft.production).extend(unidentified_objects(file.documents))
 
 
 def _skip_objects_without_kind(sources: Sources, draft: Draft) -> None:
