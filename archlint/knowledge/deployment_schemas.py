@@ -33,6 +33,12 @@ class Shape(Struct, frozen=True):
     def takes_mapping(self) -> bool:
         return bool(self.fields or self.other_keys)
 
+    @property
+    def types(self) -> list[str]:
+        """Return all types that fit, except null."""
+        containers = {"array": bool(self.items), "object": self.takes_mapping}
+        return [*(name for name in self.scalars if name != "null"), *filter(containers.get, containers)]
+
 
 @cache
 def shape_named(name: str) -> Shape | None:

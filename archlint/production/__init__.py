@@ -12,7 +12,7 @@ Start at `model.py`. Its `Production` is one revision in one environment. Import
   schedulers, and `data_directories.py` says where a database keeps its data.
 - Reporting: `identity.py` gives each thing an address, `naming.py` names it in a sentence, and `findings.py` has the
   finding that its checks yield.
-- Validity: `shapes.py` compares an object, or a Compose file or kustomization (`documents.py`), with its schema.
+- Validity: `validity/` compares an object, or a Compose file or kustomization (`documents.py`), with its schema.
   `references.py` follows names, with `object_references.py` and `defined_names.py` for Kubernetes.
 - Datastores' servers: `servers.py`, their `images.py` and `image_tags.py`, and which new version is safe
   (`store_versions.py`, `server_changes.py`).

@@ -5,18 +5,6 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-from archlint.checks.changes.fault_certainty import Certainty, certainty_of, former_place, similar_field
-from archlint.checks.changes.new_faults import Edited, Validated
-from archlint.checks.changes.unusable_resources import (
-    BELOW_REQUEST,
-    INVALID,
-    MILLIBYTES,
-    NO_NUMBER,
-    TOO_SMALL,
-    request_for,
-)
-from archlint.checks.kubernetes.invalid_quantities import valid_form
-from archlint.knowledge.deployment_schemas import Shape
 from archlint.plugin import ERROR, INFO, WARNING, Trait
 from archlint.production.changes import Revisions
 from archlint.production.documents import KUSTOMIZATION
@@ -24,7 +12,19 @@ from archlint.production.findings import FileFinding
 from archlint.production.naming import name_object
 from archlint.production.objects import Object
 from archlint.production.parts import UNKNOWN_TEXT, Origin
-from archlint.production.shapes import Fault, Node, Problem, type_of
+from archlint.production.quantities import valid_form
+from archlint.production.validity.certainty import Certainty, certainty_of, former_place, similar_field
+from archlint.production.validity.new_faults import Edited
+from archlint.production.validity.shapes import Fault, Node, Problem, type_of
+from archlint.production.validity.unusable_resources import (
+    BELOW_REQUEST,
+    INVALID,
+    MILLIBYTES,
+    NO_NUMBER,
+    TOO_SMALL,
+    request_for,
+)
+from archlint.production.validity.validated import Validated
 
 _SEVERITIES = {Certainty.SURE: ERROR, Certainty.LIKELY: WARNING, Certainty.UNLIKELY: INFO}
 _TYPE_NAMES = {
@@ -98,7 +98,7 @@ def _wrong_type(fault: Fault, document: Validated) -> _Wording:
     node = fault.node
     assert node.shape is not None
     actual = fault.detail or type_of(node.part)
-    expected = _expected_types(node.shape)
+    expected = " or ".join(_TYPE_NAMES[name] for name in node.shape.types)
     path = _path(node)
     found = "a number" if actual == "integer" and "string" in node.shape.scalars else _TYPE_NAMES[actual]
     if actual == "null":
@@ -122,12 +122,6 @@ def _how_to_quote(node: Node, document: Validated) -> str:
     if document.is_applied_by_flux and node.parent is not None and node.part.file is not node.parent.part.file:
         return "Put quotes inside the variable's value, because Flux drops those around `${NAME}`."
     return "Put the value in quotes."
-
-
-def _expected_types(shape: Shape) -> str:
-    names = [name for name in shape.scalars if name != "null"]
-    names += ["array"] * bool(shape.items) + ["object"] * shape.takes_mapping
-    return " or ".join(_TYPE_NAMES[name] for name in names)
 
 
 def _missing_field(fault: Fault, document: Validated, certainty: Certainty) -> _Wording:

@@ -6,10 +6,10 @@ from collections.abc import Hashable, Iterable, Iterator
 
 from msgspec.structs import replace
 
-from archlint.checks.changes.new_faults import new_faults
 from archlint.plugin import ERROR, check
 from archlint.production.changes import Revisions
 from archlint.production.findings import FileFinding
+from archlint.production.validity.new_faults import new_faults
 lazy from archlint.checks.changes.fault_findings import finding_of
 
 

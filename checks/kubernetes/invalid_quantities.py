@@ -11,7 +11,7 @@ from archlint.production.model import Production
 from archlint.production.naming import name_object
 from archlint.production.objects import Object
 from archlint.production.parts import Part
-from archlint.production.quantities import NUMBER_WITH_UNIT, has_invalid_unit, quantity
+from archlint.production.quantities import has_invalid_unit, valid_form
 
 
 @check("KUB005", "invalid-quantity", severity=ERROR, core=True, harm=3, when=3)
@@ -80,14 +80,3 @@ def _quantities(item: Object, production: Production) -> Iterator[Part]:
     for holder in holders:
         yield from holder["resources"]["requests"].values()
         yield from holder["resources"]["limits"].values()
-
-
-def valid_form(key: str, text: str) -> str:
-    """Return how to write the quantity: `1Gi` for `1GB`, or an example if its unit gives no hint."""
-    match = NUMBER_WITH_UNIT.fullmatch(text)
-    assert match is not None
-    if key == "cpu":
-        return "a number of cores, such as `2` or `500m`"
-    number, unit = match.groups()
-    binary = f"{number}{unit[:1].upper()}i"
-    return f"`{binary}`" if quantity(binary) is not None else "a size such as `512Mi` or `1Gi`"

@@ -46,7 +46,7 @@ def metadata(chart: Chart, name: str) -> dict[str, object]:
     """Return the `.Chart` object of a chart that is installed under this name."""
     # Its texts have no origin: nobody changes the name of a chart to fix a workload.
     fields = _struct_fields(chart.metadata)
-    defaults = dict.fromkeys(_TEXTS_OF_CHART, "") | {key: [] for key in _LISTS_OF_CHART}
+    defaults: dict[str, object] = {**dict.fromkeys(_TEXTS_OF_CHART, ""), **{key: [] for key in _LISTS_OF_CHART}}
     annotations = with_zero(texts_of(chart.metadata["annotations"]), "")
     return {
         **defaults,

@@ -9,6 +9,7 @@ from archlint.importers.drafting.draft import Component
 from archlint.importers.drafting.quantities import share
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.sources.cloud.facts import MIB, state_count, state_seconds, state_setting, state_size
+from archlint.production import resources as deployed
 from archlint.production.values import Value
 
 _PROVIDERS = ("aws_ecs_cluster_capacity_providers", "AWS::ECS::ClusterCapacityProviderAssociations")
@@ -105,7 +106,7 @@ def _is_for_cluster(providers: Resource, clusters: list[Resource], cloud: Cloud)
     return any(named_cluster is cluster for named_cluster in cloud.reached(reference) for cluster in clusters)
 
 
-def containers(task: Resource) -> Iterator[Value]:
+def containers(task: deployed.Resource) -> Iterator[Value]:
     """Yield the container definitions of an ECS task definition."""
     yield from task.get("container_definitions").embedded().blocks()
 

@@ -6,11 +6,12 @@ from collections.abc import Iterator
 from difflib import get_close_matches
 from enum import Enum, auto
 
-from archlint.checks.changes.new_faults import Edited, Validated
 from archlint.knowledge.deployment_schemas import CLOSED, Shape, is_field_of_any
 from archlint.production.changes import Revisions
 from archlint.production.objects import Object
-from archlint.production.shapes import Fault, Node, Problem
+from archlint.production.validity.new_faults import Edited
+from archlint.production.validity.shapes import Fault, Node, Problem
+from archlint.production.validity.validated import Validated
 
 _TYPO_SIMILARITY = 0.8
 

@@ -8,7 +8,7 @@ from decimal import Decimal
 from archlint.knowledge.deployment_schemas import QUANTITY
 from archlint.production.parts import Part
 from archlint.production.quantities import docker_bytes, has_invalid_unit, quantity
-from archlint.production.shapes import Fault, Node, Problem, is_placeholder
+from archlint.production.validity.shapes import Fault, Node, Problem, is_placeholder
 
 INVALID, NO_NUMBER, MILLIBYTES = "invalid", "no-number", "millibytes"
 TOO_SMALL, SIZE_AS_CPU, BELOW_REQUEST = "small", "size", "below-request"

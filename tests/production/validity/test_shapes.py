@@ -8,7 +8,7 @@ import pytest
 
 from archlint.importers.reading.files import ParsedFile
 from archlint.knowledge.deployment_schemas import shape_named
-from archlint.production.shapes import Node, faults_of, nodes_in
+from archlint.production.validity.shapes import Node, faults_of, nodes_in
 from tools.shape_trials import FOLDER, MISTAKES, SAMPLES, trials, with_mistake
 
 ACCEPTED = dict(line.split("\t") for line in (FOLDER / "accepted.tsv").read_text("utf-8").splitlines()[1:])
