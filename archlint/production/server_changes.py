@@ -10,6 +10,7 @@ from archlint.production.model import Production
 from archlint.production.objects import Object
 from archlint.production.parts import Part
 from archlint.production.resources import Resource
+from archlint.production.workloads import SERVING
 lazy from archlint.production.servers import Server, ServerChange
 
 Thing = Object | Resource | Inputs
@@ -31,6 +32,9 @@ def changed_servers(
 
 def _may_run_servers(thing: Thing) -> bool:
     """Return whether to read a thing. A Compose service is its inputs, and a chart or module is what it creates."""
+    if isinstance(thing, Object):
+        is_custom_resource = "." in thing.kind
+        return is_custom_resource or thing.kind in SERVING
     return thing.is_of_service if isinstance(thing, Inputs) else thing.address.format != COMPOSE
 
 

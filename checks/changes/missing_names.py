@@ -6,7 +6,6 @@ from collections.abc import Iterator
 
 from archlint.checks.changes.dangling import dangling_references, target_kind_and_name
 from archlint.checks.changes.ports import PortUse, broken_ports
-from archlint.checks.changes.shards import removed_shards
 from archlint.plugin import WARNING, Trait, Unknown, check, either
 from archlint.production.changes import Revisions
 from archlint.production.findings import FileFinding, key_in_file
@@ -14,6 +13,7 @@ from archlint.production.identity import Address
 from archlint.production.model import Reference
 from archlint.production.naming import name_address, name_list, name_object, short_list
 from archlint.production.parts import UNKNOWN_TEXT
+lazy from archlint.checks.changes.shards import removed_shards
 lazy from archlint.checks.changes.undefined_names import undefined_name_findings
 
 _EFFECT_BY_KIND = {"host": "Calls to that host will fail", "Service": "Requests that depend on it will fail"}
@@ -92,9 +92,15 @@ def used_name_removed(revisions: Revisions) -> Iterator[FileFinding]:
     if undefined := [use for use in dangling.removed if use not in removed_objects] + dangling.undefined:
         yield from undefined_name_findings(undefined)
     unknown = {key_in_file(" ".join(_kind_and_full_name(use)), use.origin) for use in dangling.undecided}
-    unknown |= {key_in_file(f"the data of pod {pod}", origin) for pod, origin in removed_shards(revisions)}
+    if _scales_a_stateful_set(revisions):
+        unknown |= {key_in_file(f"the data of pod {pod}", origin) for pod, origin in removed_shards(revisions)}
     if unknown:
         raise Unknown(*sorted(unknown))
+
+
+def _scales_a_stateful_set(revisions: Revisions) -> bool:
+    pairs = (pair for pair in revisions.kept_objects if pair[1].kind == "StatefulSet")
+    return any(old.spec["replicas"].value != new.spec["replicas"].value for old, new in pairs)
 
 
 def _broken_port_finding(use: PortUse) -> FileFinding:

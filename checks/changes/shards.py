@@ -12,8 +12,6 @@ from archlint.production.workloads import POD_INDEX, POD_NAME
 
 def removed_shards(revisions: Revisions) -> Iterator[tuple[str, Origin]]:
     """Yield the name of each removed pod that had a volume and a Service of its own, with the new replica count."""
-    if not any(revisions.after.objects.of("StatefulSet")):
-        return
     for old, new in revisions.kept_objects:
         if new.kind != "StatefulSet" or not old.spec["volumeClaimTemplates"]:
             continue

@@ -265,7 +265,8 @@ def test_a_second_region_is_not_compared_with_the_first(gate):
 
 
 def test_a_region_stays_in_sight_after_a_new_one_comes_first(gate):
-    change(REGION, REGION | {"prod-eu/all.yaml": "---\n".join(map(workload, ("web", "api")))})
+    workloads = (workload(name).replace("{template:", "{selector: {}, template:") for name in ("web", "api"))
+    change(REGION, REGION | {"prod-eu/all.yaml": "---\n".join(workloads)})
     assert gate(*FILES) == []
     commit({})
     file = min(REGION)

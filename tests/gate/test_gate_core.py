@@ -113,7 +113,7 @@ DEPLOYMENT_CHANGES = {
     "a Service targets an unknown name": (("targetPort: 8080", "targetPort: http"), {"KUB001"}),
     "a budget selects no pod": (('"web"', "wbe"), {"OPS115/selects-nothing"}),
     "a port is only no longer declared": (("{containerPort: 8080}, ", ""), set()),
-    "the cluster rejects the update": (("web:1", "web:1\n          resources: {limits: {memory: 1GB}}"), set()),
+    "the cluster rejects the update": (("web:1", "web:1\n          resources: {limits: {memory: 1GB}}"), {"KUB005"}),
 }
 
 

@@ -9,9 +9,7 @@ from archlint.production.changes import Revisions
 from archlint.production.documents import Document
 from archlint.production.model import Production, documents_of, hooks_of
 from archlint.production.objects import Object
-lazy from archlint.production.validity.shapes import (
-    Fault,
-)
+lazy from archlint.production.validity.shapes import Fault
 lazy from archlint.production.validity.validated import Validated
 
 type Edited = tuple[Validated | None, Validated]
@@ -47,13 +45,19 @@ def _edits(revisions: Revisions) -> tuple[list[Edited], list[Validated]]:
     edited: list[Edited] = []
     removed: list[Validated] = []
     for old, new in pairs:
+        if old and new and _is_same(old, new):
+            continue
         before = Validated(old, revisions.before) if old else None
-        if new is None:
-            removed += filter(None, [before])
-        # Not `!=`, for which `1` and `true` are equal. Quotes around `yes` only show in the file.
-        elif old is None or repr(old.part.value) != repr(new.part.value) or _text_of(old) != _text_of(new):
+        if new:
             edited.append((before, Validated(new, revisions.after)))
+        elif before:
+            removed.append(before)
     return edited, removed
+
+
+def _is_same(old: Object | Document, new: Object | Document) -> bool:
+    # Not `==`, for which `1` and `true` are equal. Quotes around `yes` only show in the file.
+    return repr(old.part.value) == repr(new.part.value) and _text_of(old) == _text_of(new)
 
 
 def _text_of(source: Object | Document) -> str:

@@ -78,7 +78,9 @@ def generated(generator: str, user: str, more: str = "") -> dict[str, str]:
 
 
 def ingress(*backends: str, spec: str = "") -> str:
-    paths = ", ".join(f"{{path: /{path}, backend: {{service: {{{to}}}}}}}" for path, to in enumerate(backends))
+    paths = ", ".join(
+        f"{{path: /{path}, pathType: Exact, backend: {{service: {{{to}}}}}}}" for path, to in enumerate(backends)
+    )
     return item("Ingress", "shop", f"spec: {{rules: [{{http: {{paths: [{paths}]}}}}], {spec}}}", "networking.k8s.io/v1")
 
 
@@ -225,7 +227,10 @@ PASSED = {
         "secretGenerator: [{name: settings, literals: [a=1<|, b=2>]}]", reader("<a|b>", "secret")
     ),
     "route to an outside Service": cluster(
-        WEB, ingress("name: web").replace("paths: [", "paths: [<|{path: /x, backend: {service: {name: x}}}, >")
+        WEB,
+        ingress("name: web").replace(
+            "paths: [", "paths: [<|{path: /x, pathType: Exact, backend: {service: {name: x, port: {number: 80}}}}, >"
+        ),
     ),
     "Traefik's own service": added(WEB, traefik("name: api@internal, kind: TraefikService")),
     "Compose paths and variables": compose("<|volumes: ['./a:/a', /b, '${C:-c}:/c'], volumes_from: ['container:x']>"),

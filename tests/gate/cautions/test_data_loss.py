@@ -28,7 +28,8 @@ def edited(type, *lines):
 
 
 def swapped_claim(image, source=""):
-    claim = "---\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: %s}\nspec: {accessModes: [a], %s}\n"
+    spec = "{accessModes: [a], resources: {}, %s}"
+    claim = f"---\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {{name: %s}}\nspec: {spec}\n"
     mount = "volumeMounts: [{name: data, mountPath: /var/lib/postgresql/data}]"
     volumes = "volumes: [{name: data, persistentVolumeClaim: {claimName: <a|b>}}]"
     workload = worker("replicas: 1", volumes, mount).replace("mail:1", image)
@@ -43,7 +44,8 @@ SLOW_WORKER = (
 )
 AOF = compose("command: redis-server --appendonly <no|yes>\n    volumes: [./data:/data]", "redis:8")
 MOUNT = ", volumeMounts: [{name: data, mountPath: /var/lib/postgresql/data}]}]}"
-CLAIM = "  volumeClaimTemplates: [{metadata: {name: data}, spec: {resources: {requests: {storage: 9Gi}}}}]\n"
+CLAIM_SPEC = "{accessModes: [a], resources: {requests: {storage: 9Gi}}}"
+CLAIM = f"  volumeClaimTemplates: [{{metadata: {{name: data}}, spec: {CLAIM_SPEC}}}]\n"
 FIRST_CLAIM = STATEFUL.replace("}]}", f"<}}]}}|{MOUNT}>") + f"<|{CLAIM}>"
 REPLACED = {
     "a FIFO queue": FIFO,
@@ -90,7 +92,7 @@ REVIEWED = {
     ),
 }
 PASSED = {
-    "a cloned claim": swapped_claim("postgres:17", "dataSource: {name: a}"),
+    "a cloned claim": swapped_claim("postgres:17", "dataSource: {kind: PersistentVolumeClaim, name: a}"),
     "the claim of an application": swapped_claim("mail:1"),
     "a regional file system in one more zone": manifest("datastores", "efs, zones: [a, b<|, c>]"),
     "a new machine image": edited("aws_instance", 'ami = "<a|b>"'),
