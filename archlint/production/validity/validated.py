@@ -126,10 +126,22 @@ class Validated:
             yield Fault(Problem.WRONG_TYPE, node, "boolean")
 
     def _is_harmless(self, fault: Fault) -> bool:
-        """Return whether the fault is in the value of an object's own annotation, which Kustomize turns into text."""
+        """Return whether Compose or Kustomize removes the fault before anything validates the value."""
         steps = fault.node.steps
+        if self.is_compose_file:
+            return self._is_filled_by_other_file(fault)
+        # Kustomize turns the values of an object's own annotations into text.
         is_annotation = fault.problem is Problem.WRONG_TYPE and steps[:-1] == ("metadata", "annotations")
         return is_annotation and self._may_be_kustomized
+
+    def _is_filled_by_other_file(self, fault: Fault) -> bool:
+        """Return whether another Compose file sets what this one leaves empty. Compose validates them merged."""
+        steps = fault.node.steps
+        if fault.problem is Problem.MISSING:
+            steps += (fault.detail,)
+        elif fault.problem is not Problem.WRONG_TYPE or fault.node.part:
+            return False
+        return any(document.part.at(*steps) for document in documents_of(self.production))
 
     def _has_own_check(self, fault: Fault) -> bool:
         """Return whether KUB005 or KUB006 reports the fault. They don't see hooks."""

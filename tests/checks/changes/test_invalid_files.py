@@ -208,6 +208,8 @@ REVIEWED = {
     "service inside a service": compose("«¦    cache:\n      image: memcached:1.6»"),
 }
 PASSED = {
+    "empty key over another file's": compose("    environment: {MODE: fast}")
+    | {"compose.override.yaml": "services:\n  web:\n    init: true\n«¦    environment:»"},
     "quoted boolean": plain(variable('«a¦"true"»')),
     "two values for kubectl": plain("«¦image: shop/web:2»"),
     "value that the pipeline sets": chart("«¦ports: [{containerPort: {{ .Values.port }} }]»"),
