@@ -226,6 +226,8 @@ def _subject(document: Validated) -> str:
 def _path(node: Node) -> str:
     """Return the end of a value's path, such as `env[VERBOSE].value`."""
     steps = node.steps[-_SHOWN_STEPS:]
+    if not steps:
+        return "(top level)"
     return _joined(steps[1:] if steps[0].startswith("[") else steps)
 
 

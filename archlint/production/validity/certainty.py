@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from difflib import get_close_matches
 from enum import Enum, auto
 
+from archlint.common.name_words import words_of_name
 from archlint.knowledge.deployment_schemas import CLOSED, Shape, is_field_of_any
 from archlint.production.changes import Revisions
 from archlint.production.objects import Object
@@ -98,7 +99,7 @@ def _of_missing_field(fault: Fault, edit: Edited, revisions: Revisions) -> Certa
     if new.is_template and any(key in holder.part.value for key in keys):
         return Certainty.LIKELY
     if old is None and isinstance(new.source, Object):
-        is_patch = "patch" in new.file.name.lower()
+        is_patch = not {"patch", "patches"}.isdisjoint(words_of_name(new.file.name))
         if is_patch or _is_usual(fault, new.source, revisions):
             return Certainty.UNLIKELY
     return Certainty.SURE

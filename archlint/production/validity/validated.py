@@ -79,8 +79,9 @@ class Validated:
             return Node(source.part, shape_named(source.schema))
         if shape := shape_named(_schema_of(source.part)):
             return Node(source.part, shape)
-        # The schemas of custom workloads repeat that of a pod. Knative's differs.
-        if source.kind in SERVING and source.kind != KNATIVE and source.spec["template"].is_mapping:
+        # Other workloads repeat the schema of a pod, unless their controller completes it.
+        is_completed = source.kind in (KNATIVE, "DeploymentConfig") or source.spec["workloadRef"]
+        if source.kind in SERVING and not is_completed and source.spec["template"].is_mapping:
             spec = Node(source.spec, None, Node(source.part, None))
             return Node(source.spec["template"], shape_named("core.v1.PodTemplateSpec"), spec)
         return None
@@ -161,7 +162,8 @@ class Validated:
         if self.is_applied_by_flux:  # it runs Kustomize even on a chart's output
             return True
         has_kustomization = any(document.schema == KUSTOMIZATION for document in documents_of(self.production))
-        return has_kustomization and not self.is_template
+        is_applied_alone = source.target.roots == (source.file.name,)
+        return has_kustomization and not is_applied_alone and not self.is_template
 
 
 def _schema_of(document: Part) -> str:

@@ -128,6 +128,8 @@ def compose(lines="", name="compose.yaml"):
 
 
 BLOCKED = {
+    "file named like a patch": ("required", added(deployment(name="api").replace("selector", "#"), "dispatcher")),
+    "kustomization that is a list": ("type", plain() | {"k8s/kustomization.yaml": "«resources:\n¦»- web.yaml\n"}),
     "word instead of a port": ("type", chart("ports: [{containerPort: {{ .Values.port }} }]", "port: «80¦http»")),
     "field moved into the limits": (
         "resources",
@@ -208,6 +210,9 @@ REVIEWED = {
     "service inside a service": compose("«¦    cache:\n      image: memcached:1.6»"),
 }
 PASSED = {
+    "two values next to a kustomization": plain("«¦image: shop/web:2»")
+    | {"mail/kustomization.yaml": "resources: [mail.yaml]\n", "mail/mail.yaml": deployment(name="mail")},
+    "image from an OpenShift trigger": plain(version="apps.openshift.io/v1", kind="DeploymentConfig", image="«a:1¦''»"),
     "empty key over another file's": compose("    environment: {MODE: fast}")
     | {"compose.override.yaml": "services:\n  web:\n    init: true\n«¦    environment:»"},
     "quoted boolean": plain(variable('«a¦"true"»')),
