@@ -202,3 +202,8 @@ def image_path(image: str) -> list[str]:
     *folders, name = normal_image(image).lower().partition("@")[0].split("/")
     # A step is empty if a template prints a value that only the pipeline sets.
     return [step or UNKNOWN_TEXT for step in (*folders, name.partition(":")[0])]
+
+
+def command_words(program: Program) -> tuple[Value, ...]:
+    """Return the words of the entrypoint and the command that the deployment sets."""
+    return *(program.entrypoint or ()), *(program.command or ())

@@ -13,7 +13,7 @@ from archlint.importers.drafting.lone_copies import runs_a_script
 from archlint.importers.drafting.technologies import of_image
 from archlint.knowledge.parsing import rows_of
 from archlint.production.parts import UNKNOWN_TEXT
-from archlint.production.programs import Program
+from archlint.production.programs import Program, command_words
 lazy from archlint.production.images import UPSTREAM
 lazy from archlint.production.servers import DataMount, Storage
 lazy from archlint.production.store_versions import StoreVersion
@@ -160,4 +160,4 @@ def _configured_path(program: Program, variable: str, flag: str) -> str | None:
 
 
 def _command_line(program: Program) -> str:
-    return " ".join(word.text for word in (*(program.entrypoint or ()), *(program.command or ())))
+    return " ".join(word.text for word in command_words(program))

@@ -12,7 +12,7 @@ from archlint.importers.drafting.startup import commands_of
 from archlint.importers.drafting.verdicts import state_verdicts
 from archlint.knowledge.words import word_list, word_set
 from archlint.production.parts import UNKNOWN_TEXT
-from archlint.production.programs import Program
+from archlint.production.programs import Program, command_words
 from archlint.production.verdicts import NoEffect
 
 _OF_REPLICATION = re.compile("|".join(word_list("sign of replication")), re.IGNORECASE)
@@ -51,7 +51,7 @@ def _may_replicate(program: Program) -> bool:
 
 def runs_a_script(program: Program) -> bool:
     """Return whether a container runs a script with branches, or a command other than the known setup commands."""
-    words = [(word.text, word.origin) for word in (*(program.entrypoint or ()), *(program.command or ()))]
+    words = [(word.text, word.origin) for word in command_words(program)]
     commands = commands_of(words)
     if words and not commands:  # a script with branches
         return True
@@ -74,7 +74,7 @@ def _variables(program: Program) -> Iterator[str]:
 
 def _arguments(program: Program) -> Iterator[str]:
     """Yield the words of the command line, except for unknown flag values such as passwords."""
-    words = [word.text for word in (*(program.entrypoint or ()), *(program.command or ()))]
+    words = [word.text for word in command_words(program)]
     for before, word in pairwise(["", *words]):
         is_unknown_flag_value = word == UNKNOWN_TEXT and before.startswith("--")
         if word.endswith((".conf", ".cnf")) and not program.mounts:

@@ -155,8 +155,9 @@ def _is_doubtful(key: str, value: Value, properties: Properties, sources: Proper
         return False
     # Unlike `spring.config.additional-location`, this one replaces the files in the jar.
     locations = properties.get("spring.config.location")
-    is_in_jar = any(value.origin.file is each.text.file for each in sources.documents if not each.is_mounted)
-    may_skip_file = is_in_jar and locations is not None and "classpath:" not in locations.text
+    ignores_jar = locations is not None and "classpath:" not in locations.text
+    files_in_jar = [document.text.file for document in sources.documents if not document.is_mounted]
+    may_skip_file = ignores_jar and value.origin.file in files_in_jar
     return may_skip_file or properties.may_be_overridden or sources.environment.hidden == "file"
 
 

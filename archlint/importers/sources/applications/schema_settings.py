@@ -12,7 +12,7 @@ from archlint.importers.sources.applications.formats.properties import PropertyS
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.identity import Address, by_name
 from archlint.production.model import Production, settings_owners_of
-from archlint.production.programs import Environment, Program, Value
+from archlint.production.programs import Environment, Value, command_words
 from archlint.production.schema_wipes import SettingsOwner
 lazy from archlint.importers.drafting.draft import Component, Draft
 lazy from archlint.importers.sources.applications.application import Application
@@ -31,9 +31,9 @@ def record_settings(application: Application, component: Component, draft: Draft
     else:
         main = PropertySources(program.origin, application.environment)
     environment = replace(main.environment, overridden=program.environment.overridden)
-    main = replace(main, environment=environment, words=application.words or _words_of(program))
+    main = replace(main, environment=environment, words=application.words or command_words(program))
     helpers = [
-        PropertySources(helper.origin, helper.environment, _words_of(helper))
+        PropertySources(helper.origin, helper.environment, command_words(helper))
         for helper in program.helpers() or program.sidecars
     ]
     image = application.image
@@ -81,7 +81,3 @@ def _owner(
     files = tuple([text.file.path for text in texts if text.file.path])
     read = cache(lambda: schema_settings_of(containers, built_in, is_loaded=is_loaded))
     return SettingsOwner(address, inputs, read, files)
-
-
-def _words_of(program: Program) -> tuple[Value, ...]:
-    return *(program.entrypoint or ()), *(program.command or ())

@@ -16,7 +16,7 @@ from archlint.knowledge.words import word_set
 from archlint.production.dumps import ENGINES_OF_TOOL
 from archlint.production.images import image_of
 from archlint.production.parts import UNKNOWN_TEXT, Part
-from archlint.production.programs import Program, image_name
+from archlint.production.programs import Program, command_words, image_name
 from archlint.production.servers import DataMount, Server
 from archlint.production.store_versions import StoreVersion, engine_named
 from archlint.production.values import Link
@@ -71,7 +71,7 @@ def _is_task(name: str, program: Program, *, is_sidecar: bool) -> bool:
     """Return whether a container has no ports, and runs a script that is a sidecar, makes dumps or is named so."""
     if program.ports or not runs_a_script(program):
         return False
-    words = " ".join(word.text for word in (*(program.entrypoint or ()), *(program.command or ()))).split()
+    words = " ".join(word.text for word in command_words(program)).split()
     # Only a last word counts: `db-backup` is a task, but `api-db` isn't.
     last_words = (word for text in (name, program.component) for word in words_of_name(text)[-1:])
     is_named = not word_set("beside a datastore").isdisjoint(last_words)

@@ -49,6 +49,7 @@ def servers_of_object(item: Object, drafted: Drafted | None, production: Product
 def _containers(item: Object, drafted: Drafted | None, production: Production) -> Iterator[Server]:
     """Yield a server for each container that keeps running."""
     path = (*SERVING[item.kind], "spec")
+    image_keys = (*path, "containers", "image")
     pod = item.part.at(*path)
     containers = list(pod["containers"].each())
     workload = production.workload_at(item.address)
@@ -58,9 +59,11 @@ def _containers(item: Object, drafted: Drafted | None, production: Production) -
         name = container["name"].text()
         image = container[CHOSEN_IMAGE] if container[CHOSEN_IMAGE].text() else container["image"]
         runs = recognise_technology(container, image.text() or "")
+        technology = runs.technology if runs else None
         is_main = name == main_name
-        keys = (*path, "containers", "image")
-        server = server_of(name or "", keys, image, runs.technology if runs else None, drafted if is_main else None)
+        # The draft's component only describes the main container.
+        component = drafted if is_main else None
+        server = server_of(name or "", image_keys, image, technology, component)
         if server.is_store:
             mounts = dict(_persistent_mounts(item, pod, container))
             program = _program(item, pod, container, mounts, production)
