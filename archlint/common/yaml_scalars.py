@@ -21,6 +21,12 @@ _NOT_A_NUMBER = frozenset((".nan", ".NaN", ".NAN"))
 _BEGINS_A_NUMBER = frozenset("0123456789+-.")
 _LONGEST_NUMBER = 4000  # int() rejects more than 4300 digits
 
+OLD_BOOLEANS = {
+    spelled: flag
+    for word, flag in (("y", True), ("yes", True), ("on", True), ("n", False), ("no", False), ("off", False))
+    for spelled in (word, word.title(), word.upper())
+}
+"""The further booleans of YAML 1.1, which kubectl and Helm read."""
 CORE = "tag:yaml.org,2002:"
 
 

@@ -9,14 +9,13 @@ from enum import StrEnum
 
 from msgspec import Struct
 
+from archlint.common.yaml_scalars import OLD_BOOLEANS
 from archlint.knowledge.deployment_schemas import CLOSED, Shape, shape_named
 from archlint.production.parts import UNKNOWN_TEXT, Part
 
 # Text that a script may replace with a value of any type: `${PORT}`, `{{ port }}`, `<port>`, `%port%` or `PORT`.
 _PLACEHOLDER = re.compile(rf"\A[\w.-]{{0,80}}[$%@<{{]|\A[A-Z][A-Z0-9_-]{{2,80}}\Z|\A_|{UNKNOWN_TEXT}")
 _GROUPED_DIGITS = re.compile(r"\d[\d_]{0,30}_\d{1,30}")
-_OLD_BOOLEAN = re.compile(r"y|Y|n|N|yes|Yes|YES|no|No|NO|on|On|ON|off|Off|OFF")
-"""The booleans of YAML 1.1, which kubectl and Helm read. archlint reads them as text."""
 
 
 class Problem(StrEnum):
@@ -104,7 +103,7 @@ def is_placeholder(part: Part) -> bool:
 
 
 def is_old_boolean(part: Part) -> bool:
-    return isinstance(part.value, str) and _OLD_BOOLEAN.fullmatch(part.value) is not None
+    return isinstance(part.value, str) and part.value in OLD_BOOLEANS
 
 
 def type_of(part: Part) -> str:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable
 from functools import reduce
 
+from archlint.common.yaml_scalars import OLD_BOOLEANS
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.placeholders import read_template
 from archlint.importers.reading.yaml_tree import read_yaml
@@ -15,11 +16,6 @@ MAX_VALUES = 100_000
 _COMMENT = re.compile(r"\n[ \t]*(?:#[^\n]*)?(?=\r?\n)")
 _MISTYPED_ENTRY = re.compile(r"[\w.-]{1,200}(?: ?[:=]| \w{1,200}$)")
 COUNTS = ("replicaCount", "replicas")
-_WORDS_OF_YAML_1_1 = {
-    spelled: flag
-    for word, flag in (("y", True), ("yes", True), ("on", True), ("n", False), ("no", False), ("off", False))
-    for spelled in (word, word.title(), word.upper())
-}
 _INTEGER_OF_YAML_1_1 = re.compile(r"[1-9][0-9]{0,8}_[0-9_]{1,20}|0b[01]{1,64}")
 _OCTAL = re.compile(r"0[0-7]{1,20}")
 
@@ -146,10 +142,10 @@ def as_helm_reads(part: Part) -> object:
     # An unquoted `{{ NAME }}` is YAML too, but a pipeline fills it in before Helm sees it.
     if isinstance(value, dict) and len(value) == 1 and part.file.text.startswith("{{", part.value_origin.start):
         return UNKNOWN if None in value.values() else value
-    if isinstance(value, str) and (value in _WORDS_OF_YAML_1_1 or _INTEGER_OF_YAML_1_1.fullmatch(value)):
+    if isinstance(value, str) and (value in OLD_BOOLEANS or _INTEGER_OF_YAML_1_1.fullmatch(value)):
         is_unquoted = _written(part) == value
         if is_unquoted:
-            return _WORDS_OF_YAML_1_1[value] if value.isalpha() else int(value.replace("_", ""), 0)
+            return OLD_BOOLEANS[value] if value.isalpha() else int(value.replace("_", ""), 0)
     # Below 8, octal and decimal numbers are the same.
     if type(value) is int and value >= 8 and _OCTAL.fullmatch(written := _written(part)) and int(written) == value:
         return int(written, 8)
