@@ -12,6 +12,8 @@ _MODE_BY_VALUE: Mapping[str, Mapping[str, str]] = {
     "billingmode": {"pay_per_request": "on-demand", "provisioned": "provisioned"},
     "streammode": {"on_demand": "on-demand", "provisioned": "provisioned"},
     "clustermode": {"enabled": "cluster"},
+    "fifoqueue": {"false": "standard"},
+    "fifotopic": {"false": "standard"},
     "fifothroughputlimit": {"permessagegroupid": "fifo-high-throughput"},
 }
 """For each setting, in lower case without separators: the mode that each value means."""

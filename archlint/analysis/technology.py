@@ -396,8 +396,12 @@ def behaves_or_is_listed(component: Component, behaviour: BehaviourName) -> bool
 
 
 def keeps_objects(component: Component) -> bool:
-    """Return whether the component is an object store, where repeating an upload overwrites the same object."""
+    """Return whether the component is an object store, where an upload overwrites the object of the same name."""
     return stated(component.spec, "model") == "object" or behaves(component, "is-an-object-store")
+
+
+def goes_to_buckets(call: Call) -> bool:
+    return bool(call.targets) and all(map(keeps_objects, call.targets))
 
 
 def is_relational(component: Component) -> bool:

@@ -19,6 +19,7 @@ DEFAULT_WORK = "request"
 YES_OR_NO = "If not, write `{1}`. If so:"
 """The explanation that the table abbreviates as `yes/no`."""
 _SAME_AS = "="
+_VARIANT = "@"
 
 
 class FieldQuestion(Struct, frozen=True):
@@ -91,6 +92,7 @@ class OrdinaryAnswer(Struct, frozen=True):
     One that `is_paired` and the answer before it are tried only together. One question asks for a whole `group`.
     `raised_by` is `own`, `most`, `any`, `some` or `few`: see the head of the table. `stake` is the template of the
     sentence that follows the question. `risky_side` is "above" or "below" if the question names a threshold.
+    `variant` selects a special wording of the field's question, such as the one for buckets.
     """
 
     topic: str
@@ -105,6 +107,7 @@ class OrdinaryAnswer(Struct, frozen=True):
     risky_side: str | None
     stake: str
     technologies: tuple[str, ...]
+    variant: str = ""
 
     @property
     def is_asked_once(self) -> bool:
@@ -142,6 +145,7 @@ def _ordinary_answer(row: list[str]) -> OrdinaryAnswer:
     `when` says when to try it: where a check `missed` the field, `always`, or `paired` with the row above.
     """
     topic, raised_by, group, subject, field, value, codes, when, risky_side, stake, *technologies = row
+    field, _, variant = field.partition(_VARIANT)
     return OrdinaryAnswer(
         topic=topic,
         raised_by=raised_by,
@@ -155,6 +159,7 @@ def _ordinary_answer(row: list[str]) -> OrdinaryAnswer:
         risky_side=None if risky_side == NO_WORDS else risky_side,
         stake=stake,
         technologies=tuple(technologies),
+        variant=variant,
     )
 
 
@@ -192,12 +197,21 @@ def shared_questions() -> dict[str, SharedQuestion]:
     return {kind: question for question in questions for kind in question.kinds}
 
 
-@cache
-def field_questions() -> dict[str, FieldQuestion]:
+def field_questions(variant: str = "") -> dict[str, FieldQuestion]:
     """Return the question for each field, by route with `*` for names: `datastores.*.backup`."""
+    return questions_by_variant()[variant]
+
+
+@cache
+def questions_by_variant() -> dict[str, dict[str, FieldQuestion]]:
+    """Return the questions by route: the usual ones under "", and special wordings under their names."""
     rows = list(rows_of("questions.tsv"))
     texts = {row[0]: row[1] for row in rows}
-    return {row[0]: _field_question(row, texts) for row in rows}
+    questions: dict[str, dict[str, FieldQuestion]] = {}
+    for row in rows:
+        route, _, variant = row[0].partition(_VARIANT)
+        questions.setdefault(variant, {})[route] = _field_question(row, texts)
+    return questions
 
 
 def _field_question(row: Sequence[str], texts: Mapping[str, str]) -> FieldQuestion:

@@ -56,12 +56,9 @@ def longest_gap(job: Job) -> float | None:
     return None if schedule is None else schedule.longest
 
 
-def period(text: str, seconds: bool = False) -> int | None:
-    """Return the seconds between two starts of a cron schedule (300 for `*/5 * * * *`), or None if they vary.
-
-    `seconds` says that the schedule may start with a field for seconds.
-    """
-    schedule = read_schedule(text) if seconds or len(text.split()) <= 5 else None
+def period(text: str) -> int | None:
+    """Return the seconds between two starts of a cron schedule (300 for `*/5 * * * *`), or None if they vary."""
+    schedule = read_schedule(text) if len(text.split()) <= 5 else None
     return int(schedule.mean) if schedule is not None and schedule.shortest == schedule.longest else None
 
 

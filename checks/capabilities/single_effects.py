@@ -19,6 +19,7 @@ from archlint.analysis.primitives.messages import expiry_of
 from archlint.analysis.primitives.unsafe_writes import is_harmless_target, tolerates_duplicates
 from archlint.analysis.protections.model import assumed_by
 from archlint.analysis.requests.kinds import calls_of_message
+from archlint.analysis.technology import goes_to_buckets
 from archlint.checks.capabilities.breaches import Breach, Hop, Satisfied, Undetermined, technology_breach
 from archlint.checks.capabilities.safe_writes import multi_leader_breach
 from archlint.checks.fixes.alternatives import ID_FROM_SENDER, key_edit, which_id
@@ -69,6 +70,11 @@ def _unreliable_idempotency_breach(call: Call, store: Datastore, analyses: Analy
         yield leader_conflict._replace(summary=summary)
 
 
+def _is_surely_harmless(call: Call) -> bool:
+    # A bucket only overwrites the first write if the second reuses the object's name.
+    return is_harmless_target(call) and not goes_to_buckets(call)
+
+
 def _check_repeated_write(call: Call, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether resending the call can duplicate a write. Yield nothing for a read-only call."""
     spec = call.spec
@@ -79,7 +85,7 @@ def _check_repeated_write(call: Call, analyses: Analyses) -> Iterator[Hop]:
         because = f"`idempotency: {spec.idempotency}`" if isinstance(spec.idempotency, str) else "`idempotency`"
         yield _expired_key_breach(call, analyses) or Satisfied(call, because)
         return
-    if spec.idempotency is None and is_harmless_target(call):
+    if spec.idempotency is None and _is_surely_harmless(call):
         yield Satisfied(call, "a duplicate request has no effect")
         return
     resend = resend_of(call)
@@ -88,6 +94,9 @@ def _check_repeated_write(call: Call, analyses: Analyses) -> Iterator[Hop]:
         return
     if resend is None or not call.writes:
         yield Undetermined(call, ("retries" if resend is None else "access",))
+        return
+    if spec.idempotency is None and is_harmless_target(call):
+        yield Undetermined(call, ("idempotency",))
         return
     lack = " with no idempotency key" if spec.idempotency else " and doesn't set `idempotency`"
     if shortfall is not None:
@@ -208,7 +217,7 @@ def _check_writes_outside_broker(consume: Consume) -> Iterator[Hop]:
     # Exactly-once delivery covers only what the broker commits.
     for call in calls_of_message(consume):
         duplicate_protections = (call.spec.idempotency, consume.spec.dedupe)
-        if not call.writes or call.spec.idempotency not in (None, "none") or is_harmless_target(call):
+        if not call.writes or call.spec.idempotency not in (None, "none") or _is_surely_harmless(call):
             continue
         # Only an explicit `none` proves that the write is unprotected.
         if "none" not in duplicate_protections:

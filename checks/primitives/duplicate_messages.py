@@ -47,7 +47,7 @@ from archlint.analysis.protections import duplicates as gaps
 from archlint.analysis.protections.model import Shortfall, assumed_by
 from archlint.analysis.requests.kinds import consumes_causing, most_items
 from archlint.analysis.requests.units import restriction_of
-from archlint.analysis.technology import behaves, keeps_objects, known_technology
+from archlint.analysis.technology import behaves, goes_to_buckets, known_technology
 from archlint.analysis.timing.retries import key_of
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.findings.assumed_harm import assume_duplicate_matters
@@ -321,7 +321,7 @@ def _use_a_key(call: Call, when: str, name: str) -> Remedy:
             + natural
             + "). A crash between marking and sending loses that write."
         )
-    if call.targets and all(map(keeps_objects, call.targets)):
+    if goes_to_buckets(call):
         return (
             f"Use the same ID as the object name {when}, so a duplicate only overwrites the object (" + natural + ")."
         )
@@ -805,8 +805,9 @@ def _fix_of_message(duplicate: RepeatedMessage) -> Remedy:
     transactional_writes = [write for write in store_writes if not _has_no_transactions(write)]
     # Without transactions, a message ID can't be saved atomically with the data.
     if store_writes and only_writes_stores and not transactional_writes:
+        identifier = "object's name" if all(map(goes_to_buckets, store_writes)) else "record's ID"
         return (
-            f"Derive each record's ID from the message, so {_target_names(store_writes)} can deduplicate it ("
+            f"Derive each {identifier} from the message, so {_target_names(store_writes)} can deduplicate it ("
             + quoted_edit("dedupe: natural")
             + f"). {ID_FROM_SENDER}."
         )

@@ -456,10 +456,24 @@ def _lease(consume: Consume, topic: Topic | None, analyses: Analyses) -> _Lease:
         return min(leases, key=lambda lease: lease.time)
     if stated_lease is not None:
         return _Lease(float(stated_lease))
-    emulated = None if topic is None else _celery_lease(consume, topic)
-    if emulated is None:
+    default = None if topic is None else _celery_lease(consume, topic) or _lease_of_push(consume, topic, analyses)
+    if default is None:
         raise NotApplicable if has_technology else Unknown("lease")
-    return emulated
+    return default
+
+
+def _lease_of_push(consume: Consume, topic: Topic, analyses: Analyses) -> _Lease | None:
+    """Return the broker's default lease for a serverless consumer, which has no client that renews it; or None."""
+    subject = analyses.measures.subject(topic)
+    default = None if subject is None else subject.defaults.get("lease")
+    is_serverless = any(True for _ in analyses.measures.limits_on(consume.consumer, EXECUTION))
+    if not isinstance(default, float | int) or not is_serverless or behaves(consume.consumer, "renews-leases"):
+        return None
+    if seconds := lease_of(consume):
+        return _Lease(seconds)
+    if is_function(consume.consumer):
+        raise Unknown("lease")  # its platform creates the subscription
+    return _Lease(default, by_default=True)
 
 
 def _celery_lease(consume: Consume, topic: Topic) -> _Lease | None:

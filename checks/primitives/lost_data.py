@@ -9,12 +9,15 @@ from archlint.analysis.availability.lost_writes import rpo_of
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds, round_up
 from archlint.analysis.limits.crash_loss import scopes_without_copy
 from archlint.analysis.load.connections.callers import calls_to
+from archlint.analysis.operations.backups import is_saved_otherwise
+from archlint.analysis.operations.derived_data import fills_again, has_a_source
 from archlint.analysis.primitives.cache_entries import memory_of, ttl_of, working_set_of, writes_to
 from archlint.analysis.replication.failover import provider_fails_over, spreads_itself
 from archlint.analysis.technology import does, runs, runs_itself, technology_of
 from archlint.checks.findings.assumed_harm import assume_data_matters, traits_for
 from archlint.checks.fixes.redundancy import advise_synchronous_replicas
 from archlint.checks.primitives.intervals import show_every
+from archlint.common.time_units import DAY
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -32,15 +35,21 @@ from archlint.plugin import (
     check,
     edit,
     either,
+    present,
     quoted_edit,
     show,
     stated,
 )
 
+_MOST_LOSS_WITHOUT_RPO = 7 * DAY
+"""Weekly backups are a common choice. With longer intervals, a team must declare that it accepts the loss."""
 
-def _has_rpo_and_backup_interval(store: Datastore | Cache | Broker) -> bool:
-    saves = any(stated(store.spec, f"backup.{field}") not in (None, NONE) for field in ("every", "point_in_time"))
-    return saves and stated(store.spec, "rpo") is not None
+
+def _backup_may_be_too_rare(store: Datastore | Cache | Broker) -> bool:
+    intervals = [present(stated(store.spec, f"backup.{field}")) for field in ("every", "point_in_time")]
+    if stated(store.spec, "rpo") is not None:
+        return intervals != [None, None]
+    return any(interval > _MOST_LOSS_WITHOUT_RPO for interval in filter(None, intervals))
 
 
 @check(
@@ -48,8 +57,8 @@ def _has_rpo_and_backup_interval(store: Datastore | Cache | Broker) -> bool:
     "replication-below-objective",
     severity=ERROR,
     core=True,
-    states=("rpo",),
-    applies=_has_rpo_and_backup_interval,
+    states=("backup",),
+    applies=_backup_may_be_too_rare,
     harm=5,
     when=2,
     traits=(Trait.LOSES_DATA,),
@@ -64,6 +73,10 @@ def replication_below_objective(store: Datastore | Cache | Broker, analyses: Ana
     The data loss window is `backup.point_in_time` if available, and `backup.every` otherwise. A window longer than the
     RPO is an error, or a warning if the manifest doesn't say whether the transaction log is archived. LAW013 checks
     datastores that fail over, and OPS010 checks those without a backup.
+
+    Without an RPO, it is a warning if an unreplicated datastore can lose more than 7 days of writes. That excludes
+    data that is only read, can be rebuilt, or has `tier: best-effort`. archlint asks for the RPO of other datastores
+    that are backed up less than daily.
 
     Why it matters: even if the backup and restore both work, every order since the last backup is gone, and nobody will
     resend them.
@@ -106,6 +119,10 @@ def replication_below_objective(store: Datastore | Cache | Broker, analyses: Ana
     # Find the failures, such as losing a node or a zone, that no replica survives.
     uncovered_scopes = () if has_provider_replicas else scopes_without_copy(store)
     scopes = () if isinstance(uncovered_scopes, Unknown) else _scopes_without_standby(store, uncovered_scopes)
+    if "instance" in scopes and rpo_of(store, "instance") is None and rpo_of(store, "corruption") is None:
+        if isinstance(store, Datastore) and lost_seconds > _MOST_LOSS_WITHOUT_RPO and _has_original_data(store):
+            yield _rare_backup_finding(store, lost_seconds)
+        return
     if "instance" not in scopes and isinstance(store.spec.rpo, int | float):
         scopes = ()  # a single RPO on a single-zone store is meant for node failures
 
@@ -177,6 +194,38 @@ def _rpo_finding(store: Datastore | Cache | Broker, kind: str, rpo: float, lost:
         remedy=save_log if damaged else advise_synchronous_replicas(store),
         related=(Related(store, f"is backed up {show_every(lost)}", "backup"),),
         when=1 if kind in ("zone", "region") else None,
+    )
+
+
+def _has_original_data(store: Datastore) -> bool:
+    """Return whether the store may get writes that matter, and that can't be recovered from elsewhere."""
+    calls = list(calls_to(store))
+    # Deployment files show only some of the calls.
+    is_only_read = bool(calls) and not store.is_imported and not any(call.may_write for call in calls)
+    if is_only_read and not stated(store.spec, "load.writes"):
+        return False
+    is_recoverable = has_a_source(store) or fills_again(store) or is_saved_otherwise(store)
+    return not is_recoverable and store.spec.tier != "best-effort"
+
+
+def _rare_backup_finding(store: Datastore, lost: float) -> Finding:
+    """Return the finding for an unreplicated store without an RPO, which can lose `lost` seconds of writes."""
+    window = show(lost, "s")
+    field = "backup.point_in_time" if present(stated(store.spec, "backup.point_in_time")) else "backup.every"
+    return Finding(
+        at=store,
+        field=field,
+        severity=WARNING,
+        message=(
+            f"'{store.label}' isn't replicated, so a disk failure loses up to {window} of writes "
+            "(everything since the last backup)"
+        ),
+        summary=f"'{store.label}' can lose {window} of writes",
+        exposure=lost / _MOST_LOSS_WITHOUT_RPO,
+        evidence=(Evidence("since the last backup", lost, "s"),),
+        remedy=f"Back up '{store.label}' daily (" + quoted_edit(f"{field}: 1d") + ").",
+        assumes=f"losing over {show(_MOST_LOSS_WITHOUT_RPO, 's')} of writes is harmful. If not, set `rpo: {window}`",
+        traits=(Trait.ASSUMED_HARM,),
     )
 
 

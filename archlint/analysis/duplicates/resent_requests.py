@@ -11,11 +11,11 @@ from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.duplicates.resending import restart_of
 from archlint.analysis.duplicates.timers import timer_in_deploys, timer_in_each_instance
 from archlint.analysis.memo import first_system_of, once
-from archlint.analysis.primitives.effects import commits_with_write
+from archlint.analysis.primitives.effects import commits_with_write, effects_of
 from archlint.analysis.primitives.guards import guards_of, verdict_of_guards, verdict_of_stated_guards
 from archlint.analysis.primitives.idempotency import skips_resent_messages, unsafe_write_behind
 from archlint.analysis.primitives.message_ids import is_deduplicated, is_given_by_broker, verdict_of_publish
-from archlint.analysis.primitives.repeats import consumes_behind, relays_repeats, workers_behind
+from archlint.analysis.primitives.repeats import consumes_behind, receivers_of, relays_repeats, workers_behind
 from archlint.analysis.protections.duplicates import GUARD, GUARD_IS_NOT_STATED
 from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.requests.links import Link, link_of, links_from
@@ -181,6 +181,8 @@ def _unguarded[Repeat: (ResentRequest, Handover)](step: Step, link: Link, reques
     if isinstance(send, Call) and not send.may_write:
         return None
     flow = request.flow if isinstance(request, ResentRequest) else None
+    if flow is not None and isinstance(send, Call) and _writes_only_for_other_flows(send, flow):
+        return None
     if isinstance(request, Handover) and send is request.send and not _is_in_outbox(send):
         verdict = verdict_of_stated_guards(send)  # as for a write that the run makes itself
     else:
@@ -189,6 +191,40 @@ def _unguarded[Repeat: (ResentRequest, Handover)](step: Step, link: Link, reques
     if isinstance(verdict, Protection):
         return None
     return request if verdict is None else replace(request, shortfall=verdict)
+
+
+def _writes_only_for_other_flows(call: Call, flow: Flow) -> bool:
+    """Return whether the call only passes requests on to writes and publishes that the flow never makes."""
+    waiting = [call]
+    seen = {call}
+    has_other_write = False
+    while waiting:
+        sends = _sends_behind(waiting.pop())
+        if not sends:
+            return False  # the write ends here
+        for send in sends:
+            if not may_make(send, flow, None):
+                has_other_write = True
+            elif isinstance(send, Publish):
+                return False
+            elif send not in seen:
+                seen.add(send)
+                waiting.append(send)
+    return has_other_write
+
+
+def _sends_behind(call: Call) -> list[Call | Publish]:
+    """Return the possible writes and the publishes of the call's receivers; none if any of them may keep the write."""
+    sends: list[Call | Publish] = []
+    for receiver in receivers_of(call):
+        if isinstance(receiver, Network) and _only_passes_writes_on(receiver):
+            continue
+        if not isinstance(receiver, Service) or not _keeps_no_state(receiver):
+            return []
+        if not effects_of(receiver) and not receiver.publishes:
+            return []
+        sends += (*effects_of(receiver), *receiver.publishes)
+    return sends
 
 
 def _is_in_outbox(send: Call | Publish) -> bool:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
-from typing import Literal
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -58,7 +57,7 @@ class KeyCeiling(Struct, frozen=True):
     limit: float
     partitions: float | None = None
     of_indexes: bool = False
-    part: Literal["partition", "record"] = "partition"
+    part: str = "partition"
 
     @property
     def share(self) -> float:
@@ -79,7 +78,8 @@ def key_ceilings(component: Component, measures: Measures, rise: Rise) -> Iterat
         is_of_record = _limits_one_record(component, lane)
         # Every write reaches an index, but its reads are unknown. Per-record limits don't apply to it.
         limits_indexes = lane.is_of_writes and not is_of_record
-        part: Literal["partition", "record"] = "record" if is_of_record else "partition"
+        record = "object" if keeps_objects(component) else "record"
+        part = record if is_of_record else "partition"
         at_peak = KeyCeiling(lane.what, lane.unit, lane.load, lane.limit, sharing_partitions, limits_indexes, part)
         yield at_peak
 

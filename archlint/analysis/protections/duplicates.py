@@ -365,7 +365,7 @@ READ = Protection(
 REPLACING_TARGET = Protection(
     "Target that overwrites",
     "a cache of derived data or an object store, with `idempotency` not set",
-    "The second write overwrites the first",
+    "The second write overwrites the first. For a bucket, archlint asks whether it reuses the object name",
     (*_CALLS, *_MESSAGES),
     (STATED_HARMFUL,),
 )

@@ -80,7 +80,8 @@ def replication_mode(store: Component) -> str | None:
     mode: str | None = stated(store.spec, "replication.mode")
     if mode is not None:
         return mode
-    uses_quorum = voters_of(store) is not None or does(store, "elects-by-majority")
+    votes_on_writes = voters_of(store) is not None and mode_of(store) != "sentinel"
+    uses_quorum = votes_on_writes or does(store, "elects-by-majority")
     if uses_quorum:
         return None  # only primary-standby modes are inferred
     if does(store, "lets-each-node-vote"):

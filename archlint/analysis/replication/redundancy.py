@@ -280,7 +280,8 @@ def _majority_group_size(
             return voting_nodes
     if behaves(store, "votes-by-node"):
         return declared_voters or nodes
-    may_elect = bool(declared_voters) or coordinates(store)
+    # Sentinels only vote on a failover, so writes go on without them.
+    may_elect = (bool(declared_voters) and not votes_only_on_failover(store)) or coordinates(store)
     if mode == "quorum" or behaves(store, "elects-by-majority") or (mode is None and may_elect):
         return declared_voters or replication_factor
     return None

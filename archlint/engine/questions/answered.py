@@ -39,8 +39,10 @@ from archlint.analysis.settings.switches import may_be_switched_off, switched_of
 from archlint.analysis.technology import (
     behaves,
     dead_letters_at,
+    does,
     keeps_objects,
     known_technology,
+    limits_in_plan,
     mode_of,
     tier_of,
 )
@@ -103,7 +105,7 @@ def is_worth_asking(element: Element, field: str, load: Load, nodeless: Containe
     follows_from_others = _FOLLOWS_FROM_OTHERS.get(field)
     if follows_from_others is not None and follows_from_others(element):
         return False
-    if field == "partition_key.hottest" and isinstance(element, Datastore) and _may_have_hot_row(element, load):
+    if field == "partition_key.hottest" and isinstance(element, Datastore) and _may_have_hot_record(element, load):
         return True
     return _team_knows(element, field, nodeless)
 
@@ -180,7 +182,8 @@ def _needs_no_duplicate_detection(topic: Element) -> bool:
     """Return whether no publisher sends the topic a deduplication ID, or a setting says whether it is used."""
     if not isinstance(topic, Topic) or not any(_sets_any(publish, "idempotency") for publish in topic.publishers):
         return True
-    return not may_be_switched_off(topic, "duplicate-detection")
+    depends_on_mode = does(topic, "deduplicates-by-id") is None
+    return not depends_on_mode and not may_be_switched_off(topic, "duplicate-detection")
 
 
 def _is_above_one(count: object) -> bool:
@@ -365,6 +368,9 @@ _FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
     "settings.queue-type": lambda topic: not isinstance(topic, Topic) or not has_unknown_queue_type(topic),
     "settings.requiresDuplicateDetection": _needs_no_duplicate_detection,
     "settings.brokerDeduplicationEnabled": _needs_no_duplicate_detection,
+    "settings.FifoQueue": _needs_no_duplicate_detection,
+    "settings.FifoTopic": _needs_no_duplicate_detection,
+    "mode": lambda component: isinstance(component, Component) and mode_of(component) is not None,
     "partition_key.hottest": _has_known_spread,
     "partition_key.cardinality": lambda element: _has_unique_key(element) or _has_one_busy_key(element),
     "partition_key.grows": _cannot_rise_into_one_unit,
@@ -497,8 +503,11 @@ def _is_one_partition(store: Element) -> bool:
     return behaves(store, "has-one-leader") and not is_sharded(store) and not partitions_of(store)
 
 
-def _may_have_hot_row(store: Datastore, load: Load) -> bool:
-    """Return whether a database gets more writes than a single row can handle."""
+def _may_have_hot_record(store: Datastore, load: Load) -> bool:
+    """Return whether a database gets more writes than one row can handle, or a bucket limits writes to one object."""
+    if keeps_objects(store):
+        limits = limits_in_plan(store, "hottest_key_write_rate") or limits_in_plan(store, "hottest_key_rate")
+        return bool(limits and load.access_at_least(store, "writes"))
     lane = lane_of_any_row(store, load)
     return lane is not None and lane.load > lane.limit
 

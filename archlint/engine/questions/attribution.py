@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from archlint.analysis.duplicates.resent_requests import resent_requests
 from archlint.engine.findings.places import concrete_path
 from archlint.engine.questions.specific import flows_behind, is_webhook
 from archlint.system.elements import Call, Datastore, Element, Path, Topic
@@ -46,8 +47,10 @@ def _named_elements(raised: Raised) -> list[Element]:
 def _paths_of_flows_to(call: Call, paths: Sequence[Path]) -> list[Path]:
     """Return the paths of all flows that lead to the call, a webhook first."""
     path_of = {flow: path for path in paths if (flow := call.system.flows.get(str(path[1])))}
-    flows = sorted(flows_behind([call], path_of), key=is_webhook, reverse=True)
-    return [path_of[flow] for flow in flows]
+    # Other flows may pass the same services, but only to read.
+    writing = {request.flow for request in resent_requests(call)}
+    flows = [flow for flow in flows_behind([call], path_of) if flow in writing or not writing]
+    return [path_of[flow] for flow in sorted(flows, key=is_webhook, reverse=True)]
 
 
 def _nearest_first(raised: Raised) -> Iterator[Sequence[Element]]:

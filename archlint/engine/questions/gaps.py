@@ -401,13 +401,14 @@ class GapFinder:
     def _open_places(self, answer: OrdinaryAnswer) -> Iterator[tuple[Element, Path]]:
         """Yield each element, with the path of its unset field, at which the answer can be tried."""
         load = self._analyses.load
+        questions = field_questions(answer.variant)
         for element in filter(self._scope.includes, self._elements_to_try(answer)):
             if not _runs(element, answer.technologies):
                 continue
             if not is_worth_asking(element, answer.field, load, self._nodeless) or not is_typical_at(element, answer):
                 continue
             for path in self._unset_paths(element, answer.field):
-                if route_pattern(path) in field_questions():
+                if route_pattern(path) in questions:
                     yield element, path
 
     def _unset_paths(self, element: Element, field: str) -> Iterable[Path]:

@@ -289,10 +289,10 @@ class AnswerTrials:
         """Return the question for the field at `path`, with the candidate's checks and with what is at stake."""
         codes = [check.code for check in self._checks(candidate)]
         stake = self._stricter_stakes.get(candidate, {}).get(path, stake)
-        words = stake.applied_to(field_questions()[route_pattern(path)])
+        answer = ordinary_answers()[candidate.answer]
+        words = stake.applied_to(field_questions(answer.variant)[route_pattern(path)])
         question = question_at(system, path, words, reach, codes, len(candidate.paths))
-        topic = ordinary_answers()[candidate.answer].topic
-        risk = topic if topic in RISKS else ""
+        risk = answer.topic if answer.topic in RISKS else ""
         return replace(question, at_stake=stake.sentence, in_short=stake.in_short(words.example), risk=risk)
 
     def _causes(self, candidate: CandidateAnswer, outcomes: Outcomes) -> Iterator[tuple[Raised, Path]]:

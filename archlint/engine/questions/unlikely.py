@@ -8,11 +8,12 @@ from archlint.analysis.duplicates.second_runs import runner_of
 from archlint.analysis.load.key_names import parts_of
 from archlint.analysis.primitives.unsafe_writes import is_exposed
 from archlint.analysis.replication.failover import spreads_itself
-from archlint.analysis.technology import is_notice, keeps_objects
+from archlint.analysis.technology import goes_to_buckets, is_notice, keeps_objects
 from archlint.analysis.timing.slow_targets import time_waited
 from archlint.analysis.values import Known
+from archlint.common.time_units import DAY
 from archlint.engine.questions.wording import key_name_at
-from archlint.system.elements import Call, Consume, Element, External, Path, Service, System, stated
+from archlint.system.elements import Call, Consume, Datastore, Element, External, Path, Service, System, present, stated
 lazy from archlint.analysis.analyses import Analyses
 lazy from archlint.analysis.formulas.skew import hottest_share
 lazy from archlint.engine.questions.examples import Stake
@@ -44,6 +45,14 @@ def is_typical_at(element: Element, answer: OrdinaryAnswer) -> bool:
     A field may have several answers: `raised_by` says how common each is, and a paired one is tried with a second
     answer.
     """
+    if answer.field == "partition_key.hottest" and isinstance(element, Datastore):
+        return _has_unnamed_objects(element) == (answer.variant == "object")
+    if answer.field == "replication.voters":  # deployment files may not show Sentinels that run apart
+        return element.has_imported("nodes") and stated(element.spec, "nodes") == 2
+    if answer.variant == "sentinel":
+        return stated(element.spec, "failover.automatic") is True
+    if answer.field == "rpo.corruption":
+        return element.spec.rpo is None and (present(stated(element.spec, "backup.every")) or 0) > DAY
     if answer.field == "failover.time" and answer.raised_by == "some":
         return stated(element.spec, "failover.automatic") is False  # only a manual failover typically takes long
     if answer.field == "duplicates" and answer.is_paired and isinstance(element, External):
@@ -60,8 +69,15 @@ def is_typical_at(element: Element, answer: OrdinaryAnswer) -> bool:
     return True
 
 
+def _has_unnamed_objects(store: Datastore) -> bool:
+    """Return whether the store is a bucket whose key isn't described, so that its hottest key is one object."""
+    return keeps_objects(store) and store.spec.partition_key is None
+
+
 def _is_typical_of_call(call: Call, answer: OrdinaryAnswer) -> bool:
     """Return whether the answer is a plausible cause of its risk on this call."""
+    if answer.field == "idempotency" and not answer.is_paired:
+        return (call.writes and goes_to_buckets(call)) == (answer.variant == "object")
     if answer.topic == "duplicates" and answer.field == "retries.attempts":
         is_generic_question = answer.raised_by == "any"
         if is_generic_question and not _is_decided_by_retries(call):

@@ -10,11 +10,12 @@ from msgspec.structs import replace
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.request import Request
 from archlint.engine.session import run
-from archlint.knowledge.questions import EXAMPLE, field_questions, ordinary_answers
+from archlint.knowledge.questions import EXAMPLE, ordinary_answers, questions_by_variant
 from archlint.manifest.corrections.examples import _slot_at, parse_value
 from archlint.plugin import INFO
 from tests.support.questions import first_questions, is_asked, quoted_values
 
+WORDINGS = [pair for questions in questions_by_variant().values() for pair in questions.items()]
 SCREENS = Path(__file__).parents[2] / "report" / "findings" / "screens"
 TODAY = datetime.date(2026, 11, 20)
 FLOW = "flows: {buy: {entry: web, peak: 6000/s, slo: 99.9%}}\n"
@@ -57,7 +58,7 @@ def stream(topic="", consume="", worker="", broker="kafka", rest=""):
 
 
 def test_each_choice_is_a_value_of_its_field():
-    for route, words in field_questions().items():
+    for route, words in WORDINGS:
         values = [words.example if value == EXAMPLE else value for value in words.values]
         assert words.example in values, route
         if ".settings." not in route:
@@ -67,7 +68,7 @@ def test_each_choice_is_a_value_of_its_field():
 
 def test_each_explanation_names_its_other_values_by_placeholder():
     # A literal value would not be fitted to a short form.
-    for route, words in field_questions().items():
+    for route, words in WORDINGS:
         placeholders = [f"{{{number}}}" for number in range(1, len(words.values))]
         assert sorted(quoted_values(words.explanation)) == placeholders, route
         explanation = words.explanation.format(*words.values)
@@ -79,7 +80,7 @@ def asks_yes_or_no(text):
 
 
 def test_a_question_for_yes_or_no_says_what_to_type_for_both():
-    questions = {route: words for route, words in field_questions().items() if asks_yes_or_no(words.text)}
+    questions = {route: words for route, words in WORDINGS if asks_yes_or_no(words.text)}
     assert questions
     for route, words in questions.items():
         assert len(set(words.values)) > 1, route
@@ -87,7 +88,7 @@ def test_a_question_for_yes_or_no_says_what_to_type_for_both():
 
 
 def test_an_explanation_is_a_sentence_and_speaks_of_yes_only_where_that_is_an_answer():
-    for route, words in field_questions().items():
+    for route, words in WORDINGS:
         assert re.fullmatch(r"([A-Z`].+[.:])?", words.explanation), route
         assert asks_yes_or_no(words.text) or "If so" not in words.explanation, route
         assert "for example" not in words.explanation.lower(), route

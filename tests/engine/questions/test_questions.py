@@ -414,7 +414,7 @@ services:
 def test_each_ordinary_answer_has_words_and_checks():
     codes = {rule.definition.code for rule in report(SHOP).rules}
     for answer in ordinary_answers():
-        assert any(route.endswith(f".{answer.field}") for route in field_questions()), answer
+        assert any(route.endswith(f".{answer.field}") for route in field_questions(answer.variant)), answer
         assert codes.issuperset(answer.codes), answer
         assert answer.is_paired or (answer.stake[0].isupper() and answer.stake.endswith(".")), answer
         assert answer.group is None or answer.group in joint_questions(), answer

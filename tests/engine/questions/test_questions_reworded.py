@@ -86,7 +86,12 @@ def reworded(reword):
 
 
 def forget_tables():
-    for table in (tables.field_questions, tables.ordinary_answers, tables.joint_questions, tables.shared_questions):
+    for table in (
+        tables.questions_by_variant,
+        tables.ordinary_answers,
+        tables.joint_questions,
+        tables.shared_questions,
+    ):
         table.cache_clear()
 
 

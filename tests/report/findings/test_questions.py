@@ -10,7 +10,7 @@ from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.results import Question
 from archlint.engine.questions.missing_users import ROLES
 from archlint.engine.questions.technologies import TECHNOLOGY
-from archlint.knowledge.questions import field_questions, shared_questions
+from archlint.knowledge.questions import questions_by_variant, shared_questions
 from archlint.report import RenderOptions, render
 from archlint.report.findings.question_choice import choose_questions
 from archlint.testing import lint
@@ -33,7 +33,7 @@ def answers(text):
 
 
 def test_each_shared_wording_is_for_existing_kinds():
-    kinds = {words.kind for words in field_questions().values()}
+    kinds = {words.kind for questions in questions_by_variant().values() for words in questions.values()}
     assert set(shared_questions()) - kinds == {TECHNOLOGY, *(role.name for role in ROLES)}
 
 

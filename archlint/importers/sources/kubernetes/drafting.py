@@ -30,6 +30,7 @@ from archlint.importers.sources.kubernetes.lifecycle import state_lifecycle, sta
 from archlint.importers.sources.kubernetes.members import (
     state_chart_replication,
     state_fixed_primary,
+    state_sentinels,
     state_standalone,
     state_unreplicated,
     state_voters,
@@ -164,6 +165,7 @@ def _draft_program(group: Sequence[Workload], objects: Objects, directory: Direc
     if not first.is_store:
         return
     state_chart_replication(first)
+    state_sentinels(first)
     for version in group:
         version_program = program if version is first else program_of(version, objects, directory)
         if data := data_directory_of(first.at, version, version_program, objects):

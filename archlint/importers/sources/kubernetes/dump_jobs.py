@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from archlint.importers.drafting.draft import Component, Draft
-from archlint.importers.sources.kubernetes.cron import interval
+from archlint.importers.sources.kubernetes.cron import state_backup_interval
 from archlint.importers.sources.kubernetes.workloads import Workload
 from archlint.production.dumps import dumped_engines
 
@@ -24,10 +24,5 @@ def state_dumps(workloads: Iterable[Workload], draft: Draft) -> None:
 
 def _state_backup(store: Component, job: Workload) -> None:
     schedule = job.item.spec["schedule"]
-    every = interval(schedule.text() or "")
-    if every is None or job.item.spec["suspend"].flag():
-        return
-    if store.stated("backup") == "none":  # its operator makes none
-        store.retract("backup")
-    if store.stated("backup.every") is None:
-        store.state("backup.every", every, schedule.origin.noted(f"dumped by '{job.name}'"))
+    if not job.item.spec["suspend"].flag():
+        state_backup_interval(store, schedule.text() or "", schedule.origin.noted(f"dumped by '{job.name}'"))

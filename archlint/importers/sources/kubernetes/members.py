@@ -9,6 +9,7 @@ from archlint.importers.drafting.draft import INSTANCES
 from archlint.importers.drafting.lone_copies import state_lone_copies
 from archlint.importers.drafting.technologies import collects_telemetry
 from archlint.importers.sources.kubernetes.programs import environment_of, mounts_of, program_of_helper
+from archlint.importers.sources.kubernetes.recognition import is_sentinel
 from archlint.importers.sources.kubernetes.workloads import Workload
 from archlint.production.certainty import is_whole
 from archlint.production.charts import KNOWN_CHART
@@ -18,6 +19,7 @@ from archlint.production.programs import Program
 
 _NEED_PEERS = frozenset({"zookeeper", "etcd"})
 """Technologies whose processes run alone, unless each is given its identity and its peers."""
+_WITH_SENTINELS = frozenset({"redis", "valkey"})
 _SEARCH = frozenset({"elasticsearch", "opensearch"})
 _SINGLE_NODE = re.compile(r"""(?im)^[^#\n]*discovery(?:[._]|:\s+)type\s*[:=]\s*["']?single-node""")
 _ROLES = ("node.roles", "ELASTICSEARCH_NODE_ROLES", "OPENSEARCH_NODE_ROLES")
@@ -102,6 +104,19 @@ def state_chart_replication(workload: Workload) -> None:
         workload.at.state("mode", "cluster", pods.origin)
         pods_per_shard = 1 + max(0, replicas)
         workload.at.state("shards", pods.value // pods_per_shard or None, pods.origin)
+
+
+def state_sentinels(workload: Workload) -> None:
+    """Set the mode and the voters of a Redis whose pods each run a Sentinel."""
+    pods = workload.at.leaf(INSTANCES)
+    if workload.runs is None or workload.runs.technology.slug not in _WITH_SENTINELS or pods is None:
+        return
+    has_sidecar = any(is_sentinel(container) for container in workload.containers if container is not workload.main)
+    is_in_chart = workload.item.part[KNOWN_CHART]["values"]["sentinel.enabled"].flag()
+    if (has_sidecar or is_in_chart) and isinstance(pods.value, int) and pods.value > 1:
+        origin = pods.origin.noted("each pod runs a Sentinel")
+        workload.at.state("mode", "sentinel", origin)
+        workload.at.state("replication.voters", pods.value, origin)
 
 
 def state_voters(workloads: Sequence[Workload], objects: Objects) -> None:

@@ -15,6 +15,7 @@ from archlint.importers.sources.products import identifying_names
 from archlint.production.containers import image_name
 from archlint.production.parts import Origin, Part
 
+_SENTINEL_WORDS = frozenset({"--sentinel", "redis-sentinel", "valkey-sentinel"})
 _CLIENTS = re.compile(
     r"(?:.*/)?(?:psql|pg_\w+|mysql|mysqldump|mysqladmin|mongo|mongosh|mongodump|mongorestore|redis-cli|redis-benchmark|"
     r"redis-sentinel|cqlsh|nodetool|clickhouse-client|rabbitmqadmin|kafka-\w+-perf-test(?:\.sh)?|kafka-topics(?:\.sh)?|"
@@ -99,7 +100,7 @@ def recognise_technology(main: Part, image: str) -> ContainerTechnology | None:
     command = main["command"][0].text() or main["args"][0].text() or ""
     return (
         None
-        if _CLIENTS.fullmatch(command) or _is_sentinel(main)
+        if _CLIENTS.fullmatch(command) or is_sentinel(main)
         else ContainerTechnology(technology, main["image"].origin)
     )
 
@@ -109,11 +110,12 @@ def is_idle(main: Part) -> bool:
     return _IDLE.fullmatch(" ".join(_command_words(main))) is not None
 
 
-def _is_sentinel(main: Part) -> bool:
+def is_sentinel(main: Part) -> bool:
     """Return whether a container is a Redis Sentinel, which has the image of Redis but holds no data."""
     words = [part.text() for key in ("command", "args") for part in main[key].each()]
     switches = (variable for variable in main["env"].each() if variable["name"].text() == "SENTINEL")
-    return "--sentinel" in words or any(variable["value"].flag() for variable in switches)
+    is_named = main["name"].text() == "sentinel" or not _SENTINEL_WORDS.isdisjoint(words)
+    return is_named or any(variable["value"].flag() for variable in switches)
 
 
 def _technology_by_port(main: Part) -> ContainerTechnology | None:

@@ -51,7 +51,7 @@ class OperatorSchema(Struct, frozen=True):
     backup: KeyPath = ()
     """The path of its backup settings."""
     sentinels: KeyPath = ()
-    """The path of the sentinels that promote a replica."""
+    """The path of the number of Sentinels, which promote a replica."""
 
 
 _JVM_VARIABLES = ("ES_JAVA_OPTS", "OPENSEARCH_JAVA_OPTS")
@@ -77,7 +77,7 @@ SHAPES: Mapping[str, OperatorSchema] = frozendict(
             version=("redis", "image"),
             disk=("redis", "storage", "persistentVolumeClaim", "spec", *_DISK),
             replica_services=("rfrs-{}",),
-            sentinels=("sentinel",),
+            sentinels=("sentinel", "replicas"),
             default_nodes=3,
         ),
         **{
@@ -89,7 +89,7 @@ SHAPES: Mapping[str, OperatorSchema] = frozendict(
                 version=("kubernetesConfig", "image"),
                 disk=("storage", "volumeClaimTemplate", "spec", *_DISK),
                 replica_services=("{}-replica", "{}-follower"),
-                sentinels=("sentinel",),
+                sentinels=("sentinel", "size"),
                 default_nodes=default_nodes,
             )
             for kind, nodes, default_nodes in (
@@ -240,8 +240,11 @@ def _state_store(resource: Resource, component: Component, around: DraftContext)
         _state_nodes(resource, component, shape)
     absent = spec["-"]  # no resource has this key
     state_size(component, _first_value_at(spec, shape.disk) if shape.disk else absent)
-    if shape.sentinels and (sentinels := spec.at(*shape.sentinels)).is_mapping:
+    if shape.sentinels and (sentinels := spec.at(*shape.sentinels[:-1])).is_mapping:
         component.state("failover.automatic", True, sentinels.origin.noted("a sentinel promotes a replica"))
+        component.state("mode", "sentinel", sentinels.origin)
+        voters = spec.at(*shape.sentinels)
+        component.state("replication.voters", count(voters) or None, voters.origin)
     if shape.settings:
         state_settings(component, spec.at(*shape.settings))
     if shape.backup:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.importers.drafting.draft import Component
 from archlint.importers.drafting.quantities import duration
-from archlint.importers.sources.kubernetes.cron import interval
+from archlint.importers.sources.kubernetes.cron import state_backup_interval
 from archlint.importers.sources.kubernetes.operators.resource import (
     DraftContext,
     Resource,
@@ -78,7 +78,7 @@ def _state_zalando(resource: Resource, component: Component, around: DraftContex
         around.draft.note(message, spec["standby"].origin, kind="standby", subjects=[component.name])
     schedule = spec["logicalBackupSchedule"]
     if spec["enableLogicalBackup"].flag() and is_certain(schedule):
-        component.state("backup.every", interval(schedule.text() or "30 00 * * *"), schedule.origin)
+        state_backup_interval(component, schedule.text() or "30 00 * * *", schedule.origin)
 
 
 def _state_zalando_pooler(resource: Resource, component: Component, around: DraftContext) -> None:
@@ -156,9 +156,9 @@ def _state_backup(resource: Resource, component: Component) -> None:
     if days and text[:-1].isdigit():
         component.state("backup.retention", duration(int(text[:-1]) * days * 86_400), retention.origin)
     for scheduled in resource.parts:
-        if component.stated("backup.every") is None and not scheduled.spec["suspend"].flag():
+        if not scheduled.spec["suspend"].flag():
             schedule = scheduled.spec["schedule"]
-            component.state("backup.every", interval(schedule.text() or "", seconds=True), schedule.origin)
+            state_backup_interval(component, schedule.text() or "", schedule.origin)
 
 
 def _state_placement(resource: Resource, component: Component) -> None:
