@@ -267,7 +267,7 @@ def end_of_deliveries(analyses: Analyses, consume: Consume, topic: Topic) -> Dea
     has_library_backoff = consume.spec.retry_delay is None and job_retries(consume.consumer) is not None
     schedule = retry_schedule(consume.consumer, consume, max_deliveries) if has_library_backoff else None
     if schedule is not None and 0 < schedule.seconds < math.inf:
-        return Deadline(schedule.seconds, fate, "deliveries", schedule.deliveries)
+        return Deadline(schedule.seconds, fate, "deliveries", schedule.most_deliveries)
     max_deliveries = max_deliveries or usual_deliveries(consume, analyses.measures)
     if max_deliveries == math.inf:
         return None

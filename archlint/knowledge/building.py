@@ -297,6 +297,9 @@ def _build_backoff(record: Record) -> Backoff:
         keys={name: key for name, key in keys.items() if key is not None},
         key_unit=record.choice("key_unit", UNITS, "s"),
         when=record.optional_text("when"),
+        when_value=record.optional_text("when_value"),
+        unlimited=record.texts("unlimited"),
+        duration_replaces_count=record.flag("duration_replaces_count", default=False),
     )
     record.done()
     stated_numbers: dict[str, Any] = {name: number for name, number in numbers.items() if number is not None}

@@ -173,6 +173,7 @@ jobs:
     methods: [perform]
     by_default: true
     retries: [retry, max_retries]
+    deadlines: [retry_for]
     vetoes: [":kill", ":discard"]  # results of `sidekiq_retry_in`
     enqueues: [perform_async, perform_in, perform_at, perform_bulk]
     enqueues_with: [set, push, push_bulk]

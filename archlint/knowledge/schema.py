@@ -256,11 +256,18 @@ _BACKOFF: Mapping[str, Schema] = {
     "jitter_step": {"type": "number", "description": "The same, if it grows by this much with each retry"},
     "jitter_factor": {"type": "number", "description": "Most that jitter multiplies a delay by"},
     "period": {"type": "number", "description": "Seconds after which all retries end"},
+    "linear_after": {"type": "number", "description": "Multiplications by `factor` before delays grow linearly"},
+    "unlimited": _list_schema({"type": "string"}, "Values of the count that mean no limit"),
+    "duration_key": _text_schema("Setting for a time within which each failure is retried, even beyond the count"),
+    "duration_replaces_count": {"type": "boolean", "description": "Whether that time also ends the retries early"},
     "count_key": _text_schema("Setting that counts retries, or all attempts if its name has `attempts`"),
     "first_key": _text_schema("Setting for the first delay. It replaces `delays` and `power`"),
-    **{f"{name}_key": _text_schema(f"Setting for `{name}`") for name in ("factor", "longest", "period")},
+    **{
+        f"{name}_key": _text_schema(f"Setting for `{name}`") for name in ("factor", "longest", "period", "linear_after")
+    },
     "key_unit": _enum_schema(UNITS, "Unit of a bare time in these settings (seconds by default)"),
     "when": _text_schema("Setting that switches this backoff on, unless it is the default"),
+    "when_value": _text_schema("Value of that setting, if it chooses among several backoffs"),
     "source": _reference_schema("source", "Where it is documented"),
 }
 

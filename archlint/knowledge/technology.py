@@ -205,9 +205,11 @@ class Backoff(NamedTuple):
 
     The `delays` come first. Each later one is `factor` times the one before, up to `longest`. Retry n, counted from 0,
     adds n ** `power`. Jitter multiplies a delay by up to `jitter_factor`, and adds up to `jitter` + (n + 1) x
-    `jitter_step`. All retries end within `period`.
+    `jitter_step`. After `linear_after` multiplications, each delay grows by the last product instead. All retries end
+    within `period`.
 
     `keys` has the setting for the `count` of retries or attempts, the `first` delay, and each other value that has one.
+    With a `duration`, each failure within that time is retried, even if the count is used up.
     """
 
     delays: tuple[float, ...]
@@ -223,10 +225,19 @@ class Backoff(NamedTuple):
     keys: Mapping[str, str] = frozendict()
     key_unit: str = "s"  # of a bare number in a setting
     when: str | None = None  # the setting that switches it on, unless it is the default
+    when_value: str | None = None  # of that setting, if it chooses among several backoffs
+    linear_after: float | None = None
+    unlimited: tuple[str, ...] = ()  # values of the count that mean no limit
+    duration_replaces_count: bool = False  # otherwise retries go on until both are reached
+
+    def is_unlimited(self, count: object) -> bool:
+        return str(count).lower() in map(str.lower, self.unlimited)
 
 
-BACKOFF_SETTINGS = ("count", "first", "factor", "longest", "period")
-BACKOFF_NUMBERS = ("factor", "longest", "longest_factor", "power", "jitter", "jitter_step", "jitter_factor", "period")
+BACKOFF_SETTINGS = ("count", "first", "factor", "longest", "period", "linear_after", "duration")
+BACKOFF_NUMBERS = (
+    "factor", "longest", "longest_factor", "power", "jitter", "jitter_step", "jitter_factor", "period", "linear_after",
+)  # fmt: skip
 
 
 class Behaviour(NamedTuple):
@@ -496,6 +507,8 @@ class Technology(NamedTuple):
             yield Key(default.key)
         for backoff in self.backoffs:
             yield from map(Key, backoff.keys.values())
+            if backoff.when is not None:
+                yield Key(backoff.when)
         if self.plans.names:
             yield Key(self.plans.key, self.plans.also)
         for guarantee in self.guarantees:

@@ -19,7 +19,7 @@ _TRUE = frozenset({"yes", "on", "true", "1", "enable", "enabled"})
 _FALSE = frozenset({"no", "off", "false", "0", "disable", "disabled"})
 
 _SEPARATORS = re.compile(r"[^A-Za-z0-9]")
-_AMOUNT = r"(-?\d+(?:\.\d+)?)\s*([A-Za-z]*)"
+_AMOUNT = r"(-?\d+(?:\.\d+)?)\.?\s*([A-Za-z]*)"
 
 _SIZES: Mapping[str, float] = {
     "b": 1, "k": 2**10, "kb": 2**10, "kib": 2**10, "m": 2**20, "mb": 2**20, "mib": 2**20, "g": 2**30, "gb": 2**30,
@@ -29,6 +29,8 @@ _SIZES: Mapping[str, float] = {
 
 _TIMES: Mapping[str, float] = {
     "us": 1e-6, "ms": 1e-3, "s": 1, "sec": 1, "min": 60, "m": 60, "h": 3600, "d": 86400, "w": 604800, "y": 31536000,
+    "second": 1, "seconds": 1, "minute": 60, "minutes": 60, "hour": 3600, "hours": 3600, "day": 86400, "days": 86400,
+    "week": 604800, "weeks": 604800,
 }  # fmt: skip
 
 
@@ -95,7 +97,7 @@ def size(value: Value, unit: float = 1.0) -> float | None:
 def time(value: Value, unit: float = 1.0) -> float | None:
     """Return the value in seconds, or None if it is no time. A bare number is in `unit` seconds.
 
-    Azure's forms `PT5M` and `00:05:00` are accepted too.
+    Azure's forms `PT5M` and `00:05:00` are accepted too, and so are `5 minutes` and Ruby's `5.minutes`.
     """
     if isinstance(value, str) and (value.startswith("P") or ":" in value):
         # Both patterns capture days, hours, minutes and seconds.

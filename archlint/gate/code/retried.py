@@ -127,7 +127,7 @@ def _outlasted_lifetime(write: RetriedWrite) -> float | None:
     """Return the seconds for which the provider keeps a key, if a job's retries take longer, and otherwise None."""
     lifetime = key_lifetime([catalogue_with().technology(write.provider.id)]) if write.provider else None
     library = catalogue_with().technology(write.backoff_of)
-    seconds = time_of_retries(library, write.retries, write.delay)
+    seconds = time_of_retries(library, write.retries, write.delay, write.duration)
     return lifetime.amount if lifetime and seconds > lifetime.amount else None
 
 

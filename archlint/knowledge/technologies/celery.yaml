@@ -16,8 +16,9 @@ defaults:
 
 settings:
   - {key: task_acks_late, names: [acks_late, CELERY_TASK_ACKS_LATE, CELERY_ACKS_LATE]}
+  - {key: max_retries, names: [retry_kwargs.max_retries]}
   - {key: max-memory-per-child, names: [worker_max_memory_per_child], unit: KiB, means: memory-ceiling}
 
 backoffs:
-  - {when: retry_backoff, delays: [1], factor: 2, longest: 600, count_key: max_retries, first_key: retry_backoff, longest_key: retry_backoff_max, source: *retry}
-  - {delays: [180], count_key: max_retries, first_key: default_retry_delay, source: {title: "Celery source: app/task.py", url: "https://github.com/celery/celery/blob/main/celery/app/task.py", year: 2026}}
+  - {when: retry_backoff, delays: [1], factor: 2, longest: 600, count_key: max_retries, unlimited: [None, "null"], first_key: retry_backoff, longest_key: retry_backoff_max, source: *retry}
+  - {delays: [180], count_key: max_retries, unlimited: [None, "null"], first_key: default_retry_delay, source: {title: "Celery source: app/task.py", url: "https://github.com/celery/celery/blob/main/celery/app/task.py", year: 2026}}

@@ -11,11 +11,12 @@ resources: [google_cloud_tasks_queue]
 
 x-sources:
   retry: &retry {title: "Cloud Tasks documentation: Configure queues", url: "https://cloud.google.com/tasks/docs/configuring-queues", year: 2026}
+  retry-config: &retry-config {title: "Cloud Tasks API reference: RetryConfig", url: "https://github.com/googleapis/googleapis/blob/master/google/cloud/tasks/v2/queue.proto", year: 2026}
   rates: &rates {title: "Cloud Tasks API reference: RateLimits", url: "https://cloud.google.com/php/docs/reference/cloud-tasks/1.14.4/V2.RateLimits", year: 2024}
   redelivery: &redelivery {title: "Cloud Tasks documentation: Issues and limitations", url: "https://cloud.google.com/tasks/docs/common-pitfalls", year: 2024}
 
 behaviours:
-  - {does: drops-failed-messages, source: {title: "Cloud Tasks API reference: RetryConfig", url: "https://github.com/googleapis/googleapis/blob/master/google/cloud/tasks/v2/queue.proto", year: 2026}}
+  - {does: drops-failed-messages, source: *retry-config}
   - {does: delivers-again, source: *redelivery}
   - {does: has-no-exactly-once, source: *redelivery}
   - {does: has-no-two-phase-commit, source: {title: "Cloud Tasks API reference", url: "https://github.com/googleapis/googleapis/blob/f8291d2b89f0/google/cloud/tasks/v2/cloudtasks.proto", year: 2026}}
@@ -77,9 +78,12 @@ defaults:
   - {key: max_attempts, of: consume, value: 100, unit: deliveries, source: *retry}
 
 backoffs:
-  - {delays: [0.1], factor: 2, longest: 3600, count_key: max_attempts, first_key: min_backoff, longest_key: max_backoff, source: *retry}
+  - {delays: [0.1], factor: 2, linear_after: 16, longest: 3600, count_key: max_attempts, unlimited: ["-1"], first_key: min_backoff,
+     longest_key: max_backoff, linear_after_key: max_doublings, duration_key: max_retry_duration, source: *retry-config}
 
 settings:
   - {key: max_attempts, names: [retry_config.max_attempts]}
-  - {key: min_backoff, names: [retry_config.min_backoff]}
-  - {key: max_backoff, names: [retry_config.max_backoff]}
+  - {key: min_backoff, names: [retry_config.min_backoff, min_backoff_seconds]}
+  - {key: max_backoff, names: [retry_config.max_backoff, max_backoff_seconds]}
+  - {key: max_doublings, names: [retry_config.max_doublings]}
+  - {key: max_retry_duration, names: [retry_config.max_retry_duration, task_age_limit]}

@@ -7,6 +7,7 @@ plans: {key: plan, names: [free, paid], aliases: {workers-free: free, workers-pa
 
 x-sources:
   limits: &limits {title: "Cloudflare Workflows documentation: Limits", url: "https://developers.cloudflare.com/workflows/reference/limits/", year: 2026}
+  retries: &retries {title: "Cloudflare Workflows documentation: Sleeping and retrying", url: "https://developers.cloudflare.com/workflows/build/sleeping-and-retrying/", year: 2026}
 
 behaviours:
   - {does: is-a-workflow-engine, source: {title: "Cloudflare Workflows documentation", url: "https://github.com/cloudflare/cloudflare-docs/blob/04047ca560db/src/content/docs/workflows/index.mdx", year: 2024}}
@@ -73,4 +74,6 @@ limits:
     source: *limits
 
 backoffs:
-  - {delays: [10], factor: 2, count_key: retries.limit, first_key: retries.delay, key_unit: ms, source: {title: "Cloudflare Workflows documentation: Sleeping and retrying", url: "https://developers.cloudflare.com/workflows/build/sleeping-and-retrying/", year: 2026}}
+  - {when: retries.backoff, when_value: constant, delays: [10], count_key: retries.limit, first_key: retries.delay, key_unit: ms, source: *retries}
+  - {when: retries.backoff, when_value: linear, delays: [10], linear_after: 0, count_key: retries.limit, first_key: retries.delay, key_unit: ms, source: *retries}
+  - {delays: [10], factor: 2, count_key: retries.limit, first_key: retries.delay, key_unit: ms, source: *retries}

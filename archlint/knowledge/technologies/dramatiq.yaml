@@ -44,4 +44,4 @@ settings:
   - {key: time_limit, unit: ms, field: timeout}
 
 backoffs:
-  - {delays: [15], factor: 2, longest: 604800, jitter_factor: 2, count_key: max_retries, first_key: min_backoff, longest_key: max_backoff, key_unit: ms, source: *retries}
+  - {delays: [15], factor: 2, longest: 604800, jitter_factor: 2, count_key: max_retries, unlimited: [None, "null"], first_key: min_backoff, longest_key: max_backoff, key_unit: ms, source: *retries}

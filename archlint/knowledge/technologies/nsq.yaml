@@ -29,6 +29,7 @@ limits:
 
 defaults:
   - {key: msg-timeout, of: consume, field: lease, value: 60, unit: s, source: *nsqd}
+  - {key: max_attempts, of: consume, value: 5, unit: deliveries, note: in its Go client, source: {title: "go-nsq source: config.go", url: "https://github.com/nsqio/go-nsq/blob/0abe49486392/config.go", year: 2026}}
 
 settings:
   - {key: msg-timeout, means: lease}
@@ -44,4 +45,4 @@ guarantees:
     source: *redelivery
 
 backoffs:  # of its Go client
-  - {delays: [90, 180, 270, 360, 450, 540, 630, 720, 810, 900], count_key: max_attempts, longest_key: max_requeue_delay, source: {title: "go-nsq source: conn.go", url: "https://github.com/nsqio/go-nsq/blob/0abe49486392/conn.go", year: 2026}}
+  - {delays: [90], linear_after: 0, longest: 900, count_key: max_attempts, first_key: default_requeue_delay, longest_key: max_requeue_delay, source: {title: "go-nsq source: conn.go", url: "https://github.com/nsqio/go-nsq/blob/0abe49486392/conn.go", year: 2026}}

@@ -34,4 +34,4 @@ settings:
   - {key: timeout, unit: s, field: deploy.shutdown}
 
 backoffs:
-  - {delays: [15], power: 4, jitter_step: 10, count_key: max_retries, first_key: sidekiq_retry_in, source: *retry}
+  - {delays: [15], power: 4, jitter_step: 10, count_key: max_retries, first_key: sidekiq_retry_in, duration_key: retry_for, duration_replaces_count: true, source: *retry}

@@ -70,6 +70,7 @@ class RetriedWrite(Struct, frozen=True):
     files: frozenset[str]
     retries: float | None
     delay: float | None
+    duration: float | None  # replaces `retries`
     backoff_of: str
     doubt: Doubt | None
     options: tuple[JobOption, ...] = ()
@@ -316,6 +317,7 @@ def _result(
         files=frozenset(found.module.path for found in followed),
         retries=rule.retries or (rule.library.default_retries if rule.library else None),
         delay=rule.delay,
+        duration=rule.duration,
         backoff_of=rule.backoff_of or (rule.library.id if rule.library else ""),
         doubt=doubt,
     )

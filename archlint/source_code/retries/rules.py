@@ -53,6 +53,7 @@ class RetryRule(Struct, frozen=True):
     again_raises: bool = False
     retries: float | None = None
     delay: float | None = None
+    duration: float | None = None  # seconds within which each failure is retried, instead of `retries` times
     backoff_of: str = ""
     is_doubtful: bool = False
 

@@ -1,6 +1,7 @@
 """The backoff of a job library or broker counts towards the time for which a key must be kept."""
 
 import json
+import re
 import subprocess
 import sys
 
@@ -98,6 +99,114 @@ def test_a_declared_delay_replaces_the_default(parts, seconds):
     assert seconds_of_retries(**parts) == pytest.approx(seconds)
 
 
+def tasks(settings: str) -> dict:
+    return {"broker": "cloud-tasks", "queue_settings": settings}
+
+
+def activemq(settings: str) -> dict:
+    return {"broker": "activemq", "queue_settings": settings}
+
+
+def workflows(settings: str) -> dict:
+    return {"library": "cloudflare-workflows", "settings": settings}
+
+
+SHAPES = [
+    # The example of the Cloud Tasks API: 10s, 20s, 40s, 80s, 160s, 240s, 300s, 300s.
+    (tasks("max_attempts: 9, min_backoff: 10s, max_backoff: 300s, max_doublings: 3"), 1150),
+    (tasks("max_attempts: 5, min_backoff: 10s, retry_config.max_doublings: 0"), 10 + 20 + 30 + 40),
+    # Attempts fail after 0s, 10s, 30s, 70s and 150s.
+    (tasks("max_attempts: 2, min_backoff: 10s, max_retry_duration: 100s"), 150),
+    (tasks("max_attempts: 6, min_backoff: 10s, maxRetryDuration: 100s"), 310),
+    (tasks("max_attempts: -1, min_backoff: 10s, task_age_limit: 100s"), 150),
+    (tasks("max_attempts: 3, min_backoff: 10s, max_retry_duration: 0s"), 30),
+    (tasks("max_attempts: 2, min_backoff: 1s, max_backoff: 1s, max_retry_duration: 5000s"), 5001),
+    # Without jitter, the third attempt fails after 15s + 16s. It then waits 31s, and up to 30s of jitter.
+    ({"library": "sidekiq", "settings": "retry_for: 40"}, 40 + 61),
+    ({"library": "sidekiq", "settings": "retry: 0, retry_for: 40.seconds"}, 40 + 61),
+    ({"library": "sidekiq", "settings": "retry: 25, retry_for: 1 minute"}, 60 + 61),
+    ({"library": "sidekiq", "settings": "retry_for: 90s", "consume": "retry_delay: 1m"}, 120),
+    (activemq("useExponentialBackOff: true"), 1 + 5 + 25 + 125 + 625 + 3125),
+    (activemq("useExponentialBackOff: true, maximumRedeliveries: 3, maximumRedeliveryDelay: -1"), 31),
+    (activemq("useExponentialBackOff: true, maximumRedeliveries: 4, maximumRedeliveryDelay: 10000"), 26),
+    (activemq("useExponentialBackOff: true, backOffMultiplier: 2, initialRedeliveryDelay: 500"), 31.5),
+    (activemq("jms.redeliveryPolicy.useExponentialBackOff: true, redeliveryPolicy.maximumRedeliveries: 2"), 6),
+    (activemq("useExponentialBackOff: false, backOffMultiplier: 2"), 6),
+    (workflows("retries.limit: 4, retries.backoff: constant"), 40),
+    (workflows("retries.limit: 4, retries.backoff: linear, retries.delay: 1 minute"), 600),
+    (workflows("retries.limit: 4, retries.backoff: exponential"), 150),
+    ({"broker": "nsq", "settings": "max_attempts: 4, default_requeue_delay: 1s"}, 1 + 2 + 3 + 4 * 60),
+    ({"broker": "nsq", "settings": "MaxAttempts: 4, DefaultRequeueDelay: 10m"}, 600 + 900 + 900 + 4 * 60),
+    ({"broker": "nsq", "settings": "max_attempts: 13, max_requeue_delay: 1h"}, 90 * 78 + 13 * 60),
+]
+
+
+@pytest.mark.parametrize(("parts", "seconds"), SHAPES)
+def test_settings_change_the_shape_and_the_end_of_the_backoff(parts, seconds):
+    assert seconds_of_retries(**parts) == pytest.approx(seconds)
+
+
+@pytest.mark.parametrize(
+    ("parts", "edits"),
+    [
+        ({"library": "sidekiq", "settings": "retry: 5, retry_for: 3d"}, {"retry_for": "15h"}),
+        (tasks("max_attempts: 5, max_retry_duration: 259200s"), {"max_retry_duration": "64800s"}),
+        (tasks("max_attempts: -1, max_retry_duration: 3d"), {"max_retry_duration": "18h"}),
+        (tasks("max_attempts: 99, max_retry_duration: 3d"), {"max_attempts": "39", "max_retry_duration": "18h"}),
+        (tasks("max_attempts: 99, max_retry_duration: 1h"), {"max_attempts": "39"}),
+        (activemq("useExponentialBackOff: true, maximumRedeliveries: -1"), {"maximumRedeliveries": "7"}),
+    ],
+)
+def test_the_fix_lowers_each_setting_that_outlasts_the_key(parts, edits):
+    (finding,) = expiries(manifest(**parts))
+    assert {field.rpartition(".")[2]: str(value) for field, value in edits_of(finding)} == edits
+    text = manifest(**parts)
+    for key, value in edits.items():
+        text = re.sub(rf"{key}: [-\w]+", f"{key}: {value}", text)
+    assert not expiries(text)
+
+
+@pytest.mark.parametrize(
+    ("library", "settings", "repeats"),
+    [
+        ("sidekiq", "retry: 0", False),
+        ("sidekiq", "retry: 0, retry_for: 1h", True),
+        ("sidekiq", "retry: false, retry_for: 1h", False),
+        ("dramatiq", "max_retries: None", True),
+    ],
+)
+def test_a_job_without_a_count_may_still_repeat_its_write(library, settings, repeats):
+    text = manifest(library, settings=settings).replace(", idempotency: {key: invoice_id}", "")
+    text = text.replace("    consumes: [{from: queues/charges, }]\n", "")
+    assert bool(lint(text, select=("PRM070", "PRM072")).findings) == repeats
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize(
+    ("retry_config", "count"),
+    [
+        ("max_attempts = 5", 0),
+        ('max_attempts = 5\nmax_retry_duration = "259200s"', 1),
+        ('max_backoff = "60s"', 0),
+        ("max_attempts = 100\nmax_doublings = 2", 0),
+        ("", 1),
+    ],
+)
+def test_the_retry_config_of_a_terraform_queue_counts(tmp_path, retry_config, count):
+    queue = (
+        f'resource "google_cloud_tasks_queue" "charges" {{\nname = "charges"\nretry_config {{\n{retry_config}\n}}\n}}\n'
+    )
+    (tmp_path / "main.tf").write_text(queue)
+    (tmp_path / "archlint.yaml").write_text(
+        "archlint: 1\nsystem: {name: shop}\nfrom: auto\nexternals: {cards: {technology: stripe}}\nservices:\n"
+        "  worker:\n    consumes: [{from: charges/charges}]\n"
+        "    calls: [{to: cards, access: write, idempotency: {key: invoice_id}}]\n"
+    )
+    command = [sys.executable, "-m", "archlint", "check", "--select", "PRM071", "--format", "json"]
+    report = json.loads(subprocess.run(command, cwd=tmp_path, capture_output=True, text=True).stdout)
+    assert [finding["code"] for finding in report["findings"]] == ["PRM071"] * count
+
+
 @pytest.mark.parametrize(
     ("parts", "place", "name", "most"),
     [
@@ -137,6 +246,15 @@ def test_the_fix_names_the_largest_safe_count(parts, place, name, most):
         ({"broker": "cloud-tasks"}, True),
         ({"broker": "event-grid"}, False),
         ({"broker": "rocketmq", "settings": "maxReconsumeTimes: -1"}, False),
+        ({"library": "celery", "settings": "max_retries: None"}, True),
+        ({"library": "celery", "settings": "max_retries: -1"}, False),
+        ({"library": "dramatiq", "settings": "max_retries: None"}, True),
+        ({"library": "sidekiq", "settings": "retry: false, retry_for: 3d"}, False),
+        ({"library": "sidekiq", "settings": "retry_for: 20h"}, True),  # the 14th retry comes after 25h
+        (activemq("maximumRedeliveries: -1"), True),
+        (activemq("maximumRedeliveries: 0"), False),
+        (activemq("maximumRedeliveries: 5000, useExponentialBackOff: true"), True),
+        (workflows("retries.limit: Infinity, retries.backoff: constant"), True),
         ({"settings": "max_retries: 25"}, False),  # no library is known to read it
     ],
 )

@@ -244,6 +244,8 @@ def test_a_new_place_that_enqueues_a_job_with_retries_blocks(archlint):
         ("pay_job.rb", SIDEKIQ.format(""), True),
         ("pay_job.rb", SIDEKIQ.format("sidekiq_options retry: 14"), True),
         ("pay_job.rb", SIDEKIQ.format("sidekiq_options retry: 13"), False),
+        ("pay_job.rb", SIDEKIQ.format("sidekiq_options retry_for: 1.hour"), False),
+        ("pay_job.rb", SIDEKIQ.format("sidekiq_options retry: 0, retry_for: 3.days"), True),
         ("fees.py", FEES, False),
         ("fees.py", FEES.replace(",))", ",), max_retries=None)"), True),
         ("fees.py", FEES.replace(",))", ",), max_retries=5, default_retry_delay=6 * 3600)"), True),

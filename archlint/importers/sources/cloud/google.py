@@ -273,8 +273,18 @@ def _state_duration(statement: Statement, field: str, value: Value) -> None:
 
 
 def _state_task_queue(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """Add the one topic of a Cloud Tasks queue."""
-    component.topic(topic_name(resource), resource.origin)
+    """Add the one topic of a Cloud Tasks queue, with its retry settings."""
+    topic = component.topic(topic_name(resource), resource.origin)
+    for key in ("max_attempts", "max_retry_duration", "min_backoff", "max_backoff", "max_doublings"):
+        value = resource.at("retry_config").get(key)
+        number = value.integer()
+        setting = value.text() if number is None else number
+        if value.is_hidden:
+            topic.entry("settings", key, "unknown", value.origin)
+        elif setting is not None:
+            topic.entry("settings", key, setting, value.origin)
+        elif key == "max_attempts" and resource.is_complete:
+            topic.entry("settings", key, 100, resource.origin.noted("the default of Cloud Tasks"))
 
 
 def _relate_subscription(resource: Resource, cloud: Cloud, draft: Draft) -> None:

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from msgspec.structs import replace
 
 from archlint.knowledge.retries import retry_facts
+from archlint.source_code.readers.quantities import quantity_of
 from archlint.source_code.retries.application import ApplicationCode, CodeClass
 from archlint.source_code.retries.attempts import AttemptTracer
 from archlint.source_code.retries.following import terms_of
@@ -136,7 +137,23 @@ def _sidekiq_retries(job: CodeClass, code: ApplicationCode, enqueued: list[Term]
         rule = replace(rule, place=options.place, reason="retried by `sidekiq_options`")
     else:
         limits = _default_limits(code)
-    yield from replace(rule, backoff_of=sidekiq.id).limited_by(limits)
+    rule = replace(rule, backoff_of=sidekiq.id)
+    durations = _durations_of(job, code)
+    # `retry_for` replaces any count, but not `retry: false`.
+    if durations and not (limits and limits[0].name == "false"):
+        quantity = quantity_of(durations[0])
+        seconds = quantity.value if quantity else None
+        yield replace(rule, place=durations[0].place, reason="retried by `retry_for`", duration=seconds)
+    else:
+        yield from rule.limited_by(limits)
+
+
+def _durations_of(job: CodeClass, code: ApplicationCode) -> list[Term]:
+    """Return the job's `retry_for`, as in `sidekiq_options retry_for: 3.days`. The list is empty without one."""
+    names = retry_facts().jobs["sidekiq"].deadlines
+    arguments = [argument for options, _ in _macros(job, code, "sidekiq_options") for argument in options.arguments]
+    durations = values_of(names, [*arguments, *_default_options(code)])[:1]
+    return [duration for duration in durations if duration.kind != "constant"]  # `nil` resets an inherited one
 
 
 def _default_limits(code: ApplicationCode) -> list[Term]:
