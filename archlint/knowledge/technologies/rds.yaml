@@ -15,6 +15,7 @@ resources: [aws_db_instance, "AWS::RDS::DBInstance"]
 x-sources:
   quotas: &quotas {title: "Amazon RDS user guide: Quotas and constraints", url: "https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/CHAP_Limits.html", year: 2026}
   storage: &storage {title: "Amazon RDS user guide: DB instance storage", url: "https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/CHAP_Storage.html", year: 2026}
+  volumes: &volumes {title: "Amazon RDS user guide: Increasing DB instance storage capacity", url: "https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/USER_PIOPS.ModifyingExisting.html", year: 2026}
   failover: &failover {title: "Amazon RDS user guide: Failing over a Multi-AZ DB instance", url: "https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/Concepts.MultiAZ.Failover.html", year: 2026}
   cluster: &cluster {title: "Amazon RDS user guide: Failing over a Multi-AZ DB cluster", url: "https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/multi-az-db-clusters-concepts-failover.html", year: 2026}
   backups: &backups {title: "Amazon RDS user guide: Backup retention period", url: "https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/USER_WorkingWithAutomatedBackups.BackupRetention.html", year: 2026}
@@ -144,9 +145,6 @@ limits:
     unit: TiB
     scope: instance
     kind: hard
-    key: AllocatedStorage
-    also: [MaxAllocatedStorage]
-    key_unit: GiB
     measure: database_size
     condition: {mode: oracle}
     breaks: storage can't grow, and the instance stops accepting writes once it is full
@@ -154,14 +152,23 @@ limits:
     note: 64 TiB on the primary volume, more with additional volumes
     confidence: low
     source: *storage
+  - id: primary_volume
+    value: 64
+    unit: TiB
+    scope: volume
+    kind: hard
+    key: AllocatedStorage
+    also: [MaxAllocatedStorage]
+    key_unit: GiB
+    condition: {mode: oracle}
+    breaks: a larger volume is rejected, so more storage needs additional volumes
+    confidence: high
+    source: *volumes
   - id: storage
     value: 256
     unit: TiB
     scope: instance
     kind: hard
-    key: AllocatedStorage
-    also: [MaxAllocatedStorage]
-    key_unit: GiB
     measure: database_size
     condition: {mode: sqlserver}
     breaks: storage can't grow, and the instance stops accepting writes once it is full
@@ -169,6 +176,18 @@ limits:
     note: 16 TiB on the primary volume, 64 TiB on io2, more with additional volumes
     confidence: low
     source: *storage
+  - id: primary_volume
+    value: 64
+    unit: TiB
+    scope: volume
+    kind: hard
+    key: AllocatedStorage
+    also: [MaxAllocatedStorage]
+    key_unit: GiB
+    condition: {mode: sqlserver}
+    breaks: a larger volume is rejected, so more storage needs additional volumes
+    confidence: high
+    source: *volumes
   - id: total_storage
     value: 100000
     unit: GiB
