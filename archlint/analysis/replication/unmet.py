@@ -1,6 +1,7 @@
 """Finds the declared replication and failover that a technology can't provide, and puts what it provides in `spec`.
 
 All analyses then agree that such a declaration protects nothing. `as_written` keeps it, for MAN031 to report.
+A quorum of shared storage is true, but says nothing about the nodes, so it leaves `spec` without a finding.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ from archlint.system.elements import NONE, Component, Path, Topic, present, stat
 
 _UNREPLICATED: Mapping[Path, str] = {("replication",): NONE}
 _STANDBY_MODES_THAT_WAIT = ("sync", "semi-sync")
+_QUORUM_FIELDS = ("mode", "factor", "voters", "write_quorum", "read_quorum")
 _NAME_THE_TOOL = "If another tool replicates the data, name that tool in `technology`"
 
 
@@ -32,9 +34,21 @@ def correct_declarations(components: Iterable[Component]) -> None:
         for unmet in unmet_declarations(component):
             for path, value in unmet.true_values.items():
                 component.spec = _with_value(component.spec, path, value)
+        if _declares_quorum_of_storage(component):
+            for field in _QUORUM_FIELDS:
+                component.spec = _with_value(component.spec, ("replication", field), None)
 
 
-def _with_value(spec: Any, path: Path, value: str | int) -> Any:
+def _declares_quorum_of_storage(store: Component) -> bool:
+    """Return whether the declared quorum is that of a storage layer which replicates apart from the nodes."""
+    replication = present(stated(store.spec, "replication"))
+    if replication is None or not (replication.mode == "quorum" or _is_several(replication.write_quorum)):
+        return False
+    # Spanner's nodes share their storage within a zone, but its replicas do vote.
+    return behaves(store, "shares-its-storage") and not behaves(store, "commits-by-majority")
+
+
+def _with_value(spec: Any, path: Path, value: str | int | None) -> Any:
     if not path:
         return value
     step = path[0]

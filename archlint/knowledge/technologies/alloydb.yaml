@@ -38,6 +38,7 @@ not_restored:
   - {what: read pools, source: *restoring}
 
 behaviours:
+  - {does: shares-its-storage, source: {title: "AlloyDB documentation: Overview", url: "https://docs.cloud.google.com/alloydb/docs/overview", year: 2026}}
   - {does: replaces-its-leader, source: {title: "AlloyDB documentation: High availability", url: "https://docs.cloud.google.com/alloydb/docs/high-availability", year: 2026}}
 
 settings:
