@@ -27,8 +27,8 @@ _SIZES = {
     "cache": _SIZES_OF_STORES,
     "broker": _SIZES_OF_STORES,
     "topic": ("partition_key.cardinality",),
-    "call": ("bulkhead.max_concurrent", "every"),
-    "consume": ("per_instance",),
+    "call": ("bulkhead.max_concurrent", "every", "pool.size"),
+    "consume": ("per_instance", "batch", "batch.size"),
 }
 """By kind of element, the other fields that are above 0 in any working system."""
 

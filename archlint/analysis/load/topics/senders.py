@@ -13,7 +13,7 @@ OUTSIDE_PRODUCERS = "producers outside the manifest"
 def senders_of(topic: Topic) -> list[Component | None]:
     """Return the topic's running publishers and the sources that it subscribes to.
 
-    Return `[None]` if it has neither but declares a `load`, which must then come from outside the manifest.
+    Return `[None]` if it has neither, but a `load` or a flow brings messages from outside the manifest.
     """
     publishers = (publish.publisher for publish in topic.publishers if stated(publish.spec, "rate") != 0)
     senders: list[Component | None] = [publisher for publisher in publishers if not is_stopped(publisher)]
@@ -26,6 +26,15 @@ def senders_of(topic: Topic) -> list[Component | None]:
         feeds_topic = any(topic in link.targets for link in links_from(source))
         if feeds_topic:
             senders.append(source)
-    if not senders and topic.spec.load is not None and stated(topic.spec, "load.peak") != 0:
+    if not senders and _gets_outside_messages(topic):
         return [None]
     return list(dict.fromkeys(senders))
+
+
+def _gets_outside_messages(topic: Topic) -> bool:
+    if topic.spec.load is not None and stated(topic.spec, "load.peak") != 0:
+        return True
+    flows = list(topic.entered_by)
+    if len(topic.broker.topics) == 1:
+        flows += topic.broker.entered_by
+    return any(stated(flow.spec, "peak") != 0 for flow in flows)

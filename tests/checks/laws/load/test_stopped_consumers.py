@@ -23,6 +23,10 @@ def peer(replicas, consume=""):
     return f"replicas: {replicas}, consumes: [{{from: events/orders, {consume}}}]"
 
 
+def flow(entry, peak):
+    return f"flows: {{f: {{entry: {entry}, peak: {peak}}}}}\n"
+
+
 CASES = {
     "no replicas": (shop(), "error"),
     "a maximum of 0": (shop("replicas: {min: 0, max: 0}"), "error"),
@@ -33,6 +37,9 @@ CASES = {
     "another group runs": (shop(other=peer(2, "group: b")), "error"),
     "all members are stopped": (shop(other=peer(0, "group: a")), "error"),
     "the load comes from outside": (shop(web="replicas: 3", topic="load: {peak: 5/s}"), "error"),
+    "a flow enters at the topic": (shop(web="replicas: 3") + flow("events/orders", "5/s"), "error"),
+    "a flow without a rate enters": (shop(web="replicas: 3") + "flows: {f: {entry: events/orders}}", "warning"),
+    "a flow without load enters": (shop(web="replicas: 3") + flow("events/orders", "0/s"), None),
     "the rate is unknown": (shop(web="publishes: [events/orders]"), "warning"),
     "a sender is only likely": (shop(web="depends_on: [events]"), "warning"),
     "readers of a log set no group": (shop(consume="", other=peer(2)), "warning"),
