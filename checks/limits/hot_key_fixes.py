@@ -84,9 +84,8 @@ def repair_hot_key(hotspot: Hotspot) -> Remedy:
     if isinstance(component, Topic):
         return _repair_key_of_topic(hotspot, component)
     if hotspot.of_reads:
-        in_readers = "Cache the value in each client for a second" if isinstance(component, Cache) else ""
-        return either(_split(hotspot, ". Write the value to every sub-key, and read from any one"), in_readers)
-    if hotspot.busiest.unit == "row":
+        return _repair_hot_reads(hotspot)
+    if hotspot.busiest.unit == "row" and not behaves(component, "limits-whole-partitions"):
         return _repair_hot_record(hotspot)
     # The key is hot because it keeps increasing, like a timestamp.
     if hotspot.key.is_in_order and given(hotspot.busiest.key).stated_by == "grows":
@@ -195,6 +194,18 @@ def _repair_key_of_topic(hotspot: Hotspot, topic: Topic) -> Remedy:
     if topic.spec.ordering in ("per-key", "total"):  # a split gives up the order of the key's messages
         return finer_key(hotspot) + ". Messages are then only ordered within each new key value."
     return either(finer_key(hotspot), "If message order doesn't matter, " + in_lower_case(_split(hotspot)))
+
+
+def _repair_hot_reads(hotspot: Hotspot) -> Remedy:
+    copies = _split(hotspot, ". Write the value to every sub-key, and read from any one")
+    if isinstance(hotspot.component, Cache):
+        return either(copies, "Cache the value in each client for a second")
+    if not behaves(hotspot.component, "limits-whole-partitions"):
+        return either(copies)
+    of_one_record = "If the reads are for one record, " + in_lower_case(copies)
+    if hotspot.busiest.of_key > _SHARE_OF_A_BAD_KEY:
+        return either(finer_key(hotspot), of_one_record)
+    return either(of_one_record, finer_key(hotspot))
 
 
 def _repair_hot_record(hotspot: Hotspot) -> Remedy:

@@ -36,7 +36,7 @@ def repair_large_key(store: Component, load: Load, data: KeyData, excess: float)
 
     # A split only postpones the limit of a value that keeps growing.
     is_growing = data.origin == "inflow" or bool(stated(store.spec, "growth"))
-    split = "" if is_growing and key.grows != "each-period" else _split(store, key, excess)
+    split = "" if is_growing and not key.holds_one_period else _split(store, key, excess)
 
     # A wide-column store reads a partition by time. Elsewhere, each query would have to name the periods.
     takes_bucket = behaves(store, "writes-on-every-node") or key.grows == "each-period" or key.may_rise
@@ -67,7 +67,7 @@ def _bytes_that_fit(store: Component, key: Key, data: KeyData, excess: float) ->
     size = stated(store.spec, "size")
     growth_factor = 1.0
     # A key that gets new values each period grows in their number, not in their size.
-    if growth and size and key.grows != "each-period":
+    if growth and size and not key.holds_one_period:
         growth_factor = 1 + growth * LONGEST_GROWTH / size
     within_exceeded_limit = data.size / excess
     within_limits_after_growth = [limit / growth_factor for limit in limits]
@@ -103,7 +103,7 @@ def _bucket_of_time(store: Component, load: Load, key: Key, most: float) -> Reme
     if inflow is None or key.largest is not None:
         return ""
     rate = inflow.rate * inflow.share
-    if key.may_rise and key.period_in_name and rate * key.period_in_name <= most:
+    if key.may_rise and not key.holds_one_period and key.period_in_name and rate * key.period_in_name <= most:
         statement = quoted_edit("partition_key.grows: each-period", store)
         return (
             f"If '{key.name}' already gets new values each period, declare that ("

@@ -91,7 +91,7 @@ def growth_of(component: Component, measure: str) -> Growth | Unknown | None:
         return Unknown("system.growth") if rate is None else Growth(float(rate), compound=True, field="system.growth")
     if measure not in WITH_DATA or not isinstance(component, Datastore):
         return None
-    if measure in OF_ONE_VALUE and key_of(component).grows == "each-period":
+    if measure in OF_ONE_VALUE and key_of(component).holds_one_period:
         return None  # new data goes to new key values
     added = component.spec.growth
     size = component.spec.size

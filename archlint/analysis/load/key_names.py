@@ -32,6 +32,15 @@ _OF_CATEGORY = frozenset(
     }
 )  # fmt: skip
 """Words for the data's owner or type. New records don't concentrate on the newest value of such a key."""
+_OF_RECORD = frozenset(
+    {
+        "booking", "business", "creation", "current", "entry", "event", "ingest", "ingestion", "invoice", "log",
+        "message", "order", "partition", "payment", "reading", "receipt", "record", "sale", "sales", "trade",
+        "transaction",
+    }
+)  # fmt: skip
+"""Words with which a period is still that of the write: `order_date`, unlike `birth_date` or `day_of_week`."""
+_BESIDE_CURRENT_PERIOD = _OF_TIME | _OF_CATEGORY | _OF_RECORD | {"id"}
 _BETWEEN_PARTS = re.compile(r"[+,#:|/]|\band\b")
 _COUNT_OF_PERIODS = re.compile(r"(\d{1,6})[ _-]?(?:year|month|week|day|hour|minute)", re.IGNORECASE)
 
@@ -68,6 +77,12 @@ def may_be_same_key(first: str, second: str) -> bool:
 def lists_its_parts(name: str) -> bool:
     """Return whether the name has explicit separators, as in `tenant + day`. The parts of `tenant_day` are a guess."""
     return len(_listed_fields(name)) > 1
+
+
+def names_current_period(name: str) -> bool:
+    """Return whether a field of the key is the period in which a record is written, as in `shop + day`."""
+    periods = (field for field in _listed_fields(name) if _seconds_of_period(field))
+    return any(_BESIDE_CURRENT_PERIOD.issuperset(words_of_name(field, digits="drop")) for field in periods)
 
 
 @lru_cache(maxsize=1024)

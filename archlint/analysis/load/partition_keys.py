@@ -9,7 +9,7 @@ from typing import Literal, NamedTuple
 
 from msgspec import Struct
 
-from archlint.analysis.load.key_names import KeyPart, name_of_key, parts_of
+from archlint.analysis.load.key_names import KeyPart, name_of_key, names_current_period, parts_of
 from archlint.analysis.load.plausibility import EffectiveValue, HottestShare, Split, believe, states_order
 from archlint.analysis.memo import once
 from archlint.analysis.protections.model import Shortfall
@@ -91,9 +91,16 @@ class Key(Struct, frozen=True, kw_only=True):
         return self.values * self.split.value if self.values else None
 
     @property
+    def holds_one_period(self) -> bool:
+        """Return whether a value only gets one period's data, as `grows` says, or else the name."""
+        if self.grows is not None:
+            return self.grows == "each-period"
+        return self.period_in_name is not None and names_current_period(self.name or "")
+
+    @property
     def period(self) -> float | None:
-        """Return the seconds after which the key has new values; None unless `grows` and the name both say so."""
-        return self.period_in_name if self.grows == "each-period" else None
+        """Return the seconds after which the key has new values; None if it has none, or the name doesn't say when."""
+        return self.period_in_name if self.holds_one_period else None
 
     @property
     def period_in_name(self) -> float | None:

@@ -4,11 +4,12 @@ kinds: [datastore]
 machines: none
 aliases: [table-storage, azure-tables, azure-table, azure-storage-table]
 
-behaviours:
-  - {does: commits-by-partition, source: {title: "Azure Storage documentation: Design scalable and performant tables", url: "https://learn.microsoft.com/azure/storage/tables/table-storage-design", year: 2020}}
-
 x-sources:
   targets: &targets {title: "Azure Storage documentation: Scalability and performance targets for Table storage", url: "https://learn.microsoft.com/azure/storage/tables/scalability-targets", year: 2026}
+
+behaviours:
+  - {does: commits-by-partition, source: {title: "Azure Storage documentation: Design scalable and performant tables", url: "https://learn.microsoft.com/azure/storage/tables/table-storage-design", year: 2020}}
+  - {does: limits-whole-partitions, source: *targets}
 
 limits:
   - id: partition_rate

@@ -11,6 +11,9 @@ x-sources:
   limits: &limits {title: "Cloudflare Durable Objects documentation: Limits", url: "https://developers.cloudflare.com/durable-objects/platform/limits/", year: 2025}
   pricing: &pricing {title: "Cloudflare Durable Objects documentation: Pricing", url: "https://developers.cloudflare.com/durable-objects/platform/pricing/", year: 2025}
 
+behaviours:
+  - {does: limits-whole-partitions, note: each object is one partition, source: *limits}
+
 limits:
   - id: object_rate
     value: 1000

@@ -26,6 +26,7 @@ x-sources:
   redelivery: &redelivery {title: "AWS Lambda developer guide: Using AWS Lambda with Amazon DynamoDB", url: "https://docs.aws.amazon.com/lambda/latest/dg/with-ddb.html", year: 2026}
 
 behaviours:
+  - {does: limits-whole-partitions, source: *keys}
   - {does: has-a-change-log, source: {title: "Amazon DynamoDB developer guide: Change data capture", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/streamsmain.html", year: 2026}}
   - {does: keeps-its-partition-key, source: {title: "AWS CloudFormation template reference: AWS::DynamoDB::GlobalTable KeySchema", url: "https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-properties-dynamodb-globaltable-keyschema.html", year: 2026}}
   - {does: commits-across-tables, source: {title: "Amazon DynamoDB developer guide: Transactions", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/transaction-apis.html", year: 2026}}
@@ -471,6 +472,7 @@ settings:
   - {key: MaxReadCapacityUnits, names: [max_read_capacity]}
   - {key: MaxWriteCapacityUnits, names: [max_write_capacity]}
   - {key: IndexReadCapacityUnits}
+  - {key: ProjectionType}
   - {key: MultiRegionConsistency, names: [consistency_mode]}
   - {key: PointInTimeRecoveryEnabled, names: [point_in_time_recovery], means: point-in-time-recovery}
   - {key: DeletionProtectionEnabled, means: deletion-protection}

@@ -53,7 +53,8 @@ def cassandra_partition_size(store: Datastore, analyses: Analyses) -> Iterator[F
     - Unless both `size` and `growth` are set, partition size is projected over `default_time_to_live`, or one year. The
       projection uses `growth` if set, and otherwise the `payload` or `entry_size` of each write. A declared `largest`
       is assumed to grow as fast as an average partition.
-    - With `grows: each-period` and a key name such as `tenant + day`, a partition holds one period's data.
+    - With a key name such as `tenant + day`, a partition holds one period's data, unless `grows` is `none`. A date that
+      may not be that of the write, such as `due_date`, needs `grows: each-period`.
 
     If a table sets none of `largest`, `hottest` and `cardinality`, archlint asks for the missing information instead of
     reporting a finding.

@@ -7,7 +7,7 @@ request counts as one unit, which is the least that it can be.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -17,7 +17,7 @@ from archlint.analysis.limits.measures.stores import Access, at_peak
 from archlint.analysis.limits.measures.topics import as_topic
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.instances import replication_factor, zones
-from archlint.analysis.load.partition_keys import HotKey, keys_of
+from archlint.analysis.load.partition_keys import HotKey, Key, keys_of
 from archlint.analysis.load.partitions.busiest_units import BusiestUnit, busiest_unit
 from archlint.analysis.load.partitions.hot_keys import cooler_write_keys, keys_of_unknown_spread
 from archlint.analysis.load.partitions.key_data import record_size
@@ -40,6 +40,9 @@ _REQUEST_UNITS = {
 Azure Cosmos DB documentation, "Understand request units consumption", 2026,
 https://learn.microsoft.com/azure/cosmos-db/understand-request-unit-consumption.
 """
+
+_PROJECTION = "ProjectionType"
+"""The setting for what all indexes copy from an item. With a dot and the name of a key, it is for that index."""
 
 _STRONG_CONSISTENCY = frozenset({"linearizable", "serializable", "snapshot", "bounded"})
 """Levels of consistency whose reads cost twice as much. If none is set, the cheaper reads are the default."""
@@ -302,7 +305,33 @@ def _hottest_key_units(subject: Subject, loads: list[_AccessLoad], means: str) -
         upper_bound = None if missing else total
         missing.update(f"{field}.hottest" for field in unknown_keys)
     for hot in (key, *(cooler_write_keys(store) if of_writes else ())):
-        yield _units_of_key(store, hot, loads, means)._replace(missing=tuple(sorted(missing)), most=upper_bound)
+        for measured in _units_by_projection(subject, hot, loads, means):
+            yield measured._replace(missing=tuple(sorted(missing)), most=upper_bound)
+
+
+def _units_by_projection(subject: Subject, hot: HotKey, loads: list[_AccessLoad], means: str) -> Iterator[Figure]:
+    """Yield the units of the hot key. For an index that may not hold whole items, yield those of both readings."""
+    store = subject.component
+    key = keys_of(store)[hot.field]
+    whole_items = _units_of_key(store, hot, loads, means)
+    projection = _projection_of(subject, key) if key.is_of_index else "ALL"
+    if projection == "ALL":
+        yield whole_items
+        return
+    least_units = WRITE if means == "hottest_key_request_units" else 1.0
+    small = [load._replace(units=least_units, by_calls=None) if load.what == "writes" else load for load in loads]
+    small_entries = _units_of_key(store, hot, small, means)
+    yield small_entries
+    if projection != "KEYS_ONLY" and exceeds(whole_items.value, small_entries.value):
+        name = _PROJECTION if key.name is None else f"{_PROJECTION}.{key.name}"
+        assumes = f"the index holds whole items. If its entries are under 1KiB, add `{name}: KEYS_ONLY` to `settings`"
+        yield whole_items.assuming(assumes, sure=0.0)
+
+
+def _projection_of(subject: Subject, key: Key) -> str:
+    """Return what the index copies from each item, as set for its key or for all indexes; "" if it isn't set."""
+    setting = subject.others.setting(subject.component, f"{_PROJECTION}.{key.name}", _PROJECTION)
+    return "" if setting is None else str(setting.value).upper()
 
 
 def _units_of_key(store: Component, key: HotKey, loads: list[_AccessLoad], means: str) -> Figure:

@@ -104,9 +104,9 @@ def largest_values(store: Component, load: Load) -> list[KeyData]:
     estimates: list[KeyData | None]
     if key.largest is not None:
         estimates = [_stated_largest(store, key, key.largest)]
-        if key.grows != "each-period":
+        if not key.holds_one_period:
             estimates += [_mean_data_per_value(store, key), _largest_after_growth(store, key, key.largest, load)]
-    elif key.grows == "each-period":
+    elif key.holds_one_period:
         estimates = [_accumulated_data(store, key, load) or _mean_data_per_value(store, key)]
     else:
         estimates = [
@@ -135,7 +135,7 @@ def data_shared_by_load(store: Component, load: Load) -> float | None:
     seconds = _time_of_growth(store, key)
     inflow = _inflow(store, load) if seconds else None
     added = inflow.rate * seconds if inflow and seconds else 0.0
-    stored = 0.0 if key.grows == "each-period" else stated(store.spec, "size") or 0.0
+    stored = 0.0 if key.holds_one_period else stated(store.spec, "size") or 0.0
     return max(added, stored) or None
 
 
@@ -153,7 +153,7 @@ def lacks_largest_value(store: Component, load: Load) -> bool:
         return True  # the skew is unknown, or only a lower bound
     if hot.share <= 0:
         return False  # with `hottest: 0%`, no value repeats
-    if key.grows == "each-period":
+    if key.holds_one_period:
         return _accumulated_data(store, key, load) is None  # one period's writes bound the size
     return True
 
@@ -187,10 +187,17 @@ def inflow_of_hottest(store: Component, load: Load) -> Inflow | None:
     # In a read-heavy datastore, `hottest` describes the reads, so assume that writes are evenly distributed.
     if hot is not None and hot.stated_by == "hottest" and _is_mostly_read(store, load):
         hot = HotKey(1 / key.count) if key.count else None
+    # A key that is only a period gets all of that period's data, whatever its share over all time is.
+    if key.grows is None and key.holds_one_period and _is_only_a_period(key):
+        hot = HotKey(1 / key.split.value, assumes=f"'{key.name}' is the period of each write. If not, set `grows`")
     inflow = _inflow(store, load)
     if hot is None or inflow is None:
         return None
     return Inflow(inflow.rate, share=hot.share, assumes=inflow.assumes or hot.assumes or _AS_THE_LOAD)
+
+
+def _is_only_a_period(key: Key) -> bool:
+    return all(part.kind == "period" for part in key.parts)
 
 
 def _inflow(store: Component, load: Load) -> Inflow | None:
@@ -260,7 +267,7 @@ def _mean_data_per_value(store: Component, key: Key) -> KeyData | None:
     if not key.count:
         return None
     assumes = "`cardinality` counts keys across all time periods. If not, set `growth`"
-    return _share_of_all(store, "mean", 1 / key.count, assumes if key.grows == "each-period" else "")
+    return _share_of_all(store, "mean", 1 / key.count, assumes if key.holds_one_period else "")
 
 
 def _share_of_all(store: Component, origin: Literal["load", "mean"], share: float, assumes: str) -> KeyData:
@@ -294,7 +301,7 @@ def _time_of_growth(store: Component, key: Key) -> float | None:
     """Return how many seconds one partition keeps growing, or None if that is unknown or forecast elsewhere."""
     if key.grows == "each-write":
         return None
-    if key.grows == "each-period":
+    if key.holds_one_period:
         return key.period and min(key.period, retention_of(store))
     if stated(store.spec, "growth") is None:
         # Where each value of the key has one record, the writes replace these.
@@ -305,7 +312,7 @@ def _time_of_growth(store: Component, key: Key) -> float | None:
 
 def _with_period_assumption(key: Key, assumes: str) -> str:
     """Extend `assumes` to say that the key gets no new values each period, if its name suggests that it might."""
-    if not key.may_rise:
+    if not key.may_rise or key.holds_one_period:
         return assumes
     unbounded = f"'{key.name}' doesn't get new values each period. If it does, set `grows`"
     return f"{assumes}. Also assumes {unbounded}" if assumes else unbounded

@@ -316,12 +316,27 @@ def _state_table_recovery(resource: Resource, component: Component, cloud: Cloud
 
 
 def _state_partition_keys(resource: Resource, component: Component, global_indexes: Value) -> None:
-    """Set the partition key of a DynamoDB table, and those of its global indexes."""
+    """Set the partition key of a DynamoDB table, and the key and projection of each global index."""
     if key := _hash_key(resource.body):
         component.state("partition_key", key.text(), key.origin)
-    for key in map(_hash_key, global_indexes.blocks()):
+    projections: dict[str, list[Value]] = {}
+    for index in global_indexes.blocks():
+        key = _hash_key(index)
         if name := key.text():
             component.item("indexes.keys", name, key.origin)
+            projection = index.get("projection_type") or index.get("projection").block().get("projection_type")
+            projections.setdefault(name, []).append(projection)
+    for name, values in projections.items():
+        _state_projection(component, name, values)
+
+
+def _state_projection(component: Component, key: str, projections: list[Value]) -> None:
+    """Set the widest projection of the indexes with this key, unless the size of their entries stays unknown."""
+    whole_items = [projection for projection in projections if projection.text() == "ALL"]
+    if whole_items:
+        component.entry("settings", f"ProjectionType.{key}", "ALL", whole_items[0].origin)
+    elif all(projection.text() == "KEYS_ONLY" for projection in projections):
+        component.entry("settings", f"ProjectionType.{key}", "KEYS_ONLY", projections[0].origin)
 
 
 def _hash_key(table: Value) -> Value:

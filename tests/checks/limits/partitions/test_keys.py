@@ -108,8 +108,8 @@ BAD_KEYS = {
         6,
         "a one-day time bucket",
     ),
-    "Cassandra, a period that is only named": (  # 2% of 2TB
-        store(f"cassandra, {RING}, size: 2TB, growth: 1GB/d, {key('name: site + day, hottest: 2%')}", "9/s"),
+    "Cassandra, a date that may not be today": (  # 2% of 2TB
+        store(f"cassandra, {RING}, size: 2TB, growth: 1GB/d, {key('name: site + due_day, hottest: 2%')}", "9/s"),
         "LIM160",
         400,
         "grows: each-period",
@@ -387,7 +387,7 @@ GUESSES = {
     "a salt": store(f"dynamodb, {key('name: date + salt, grows: each-period')}", "9000/s"),
     "two fields in one word": store(f"dynamodb, {key('name: user_signup_date, grows: each-period')}", "9000/s"),
     "the part that rises": store(f"spanner, {key('name: user + timestamp, grows: each-write')}", "9000/s"),
-    "a period": store(f"cassandra, growth: 1GB/d, {key('name: site + day, hottest: 2%')}", "9/s"),
+    "a date": store(f"cassandra, growth: 1GB/d, {key('name: site + due_day, hottest: 2%')}", "9/s"),
 }
 
 
@@ -464,7 +464,7 @@ def answered(body, path, answer):
 
 def test_a_period_that_is_only_named_raises_the_question():
     assert "datastores.db.partition_key.grows" in [
-        question.path for question in report_of(GUESSES["a period"]).questions
+        question.path for question in report_of(GUESSES["a date"]).questions
     ]
 
 
