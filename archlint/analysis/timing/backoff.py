@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from archlint.analysis.settings.configuration import Setting, flag, has_value, time
 from archlint.analysis.settings.stated_settings import StatedSettings
+from archlint.common.time_units import DAY
 from archlint.knowledge.measures import UNITS
 from archlint.knowledge.technology import Backoff, Technology
 from archlint.system.elements import Caller, Component, Consume
@@ -18,6 +19,8 @@ from archlint.system.elements import Caller, Component, Consume
 _GROWING_DELAYS = 1000
 """Later delays are taken to be as long as the last of these."""
 _MOST_DELIVERIES = 1_000_000
+_CENTURY = 100 * 365 * DAY
+"""A limited number of retries is counted up to this time. Without a longest delay, the sum soon has 60 digits."""
 
 
 class OwnedSetting(NamedTuple):
@@ -68,6 +71,8 @@ class RetrySchedule(NamedTuple):
         seconds = sum(delays) + attempts * self.attempt_seconds
         if deliveries > attempts and (interval := delays[-1] + self.attempt_seconds):
             seconds += (deliveries - attempts) * interval
+        if math.isfinite(deliveries):
+            seconds = min(seconds, _CENTURY)
         return min(seconds, self.backoff.period or math.inf)
 
     def most_within(self, seconds: float) -> int:
