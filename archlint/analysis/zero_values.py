@@ -39,7 +39,9 @@ def impossible_zeros(system: System) -> Iterator[tuple[Element, str]]:
     """Yield each element and field that the manifest sets to 0, although nothing could work with that value."""
     for element in (*system.components.values(), *system.calls, *system.consumes):
         for field in _written_zeros(element, _NEVER_ZERO.get(element.kind, ())):
-            yield element, field
+            opens_more_connections = field == "pool.size" and stated(element.spec, "pool.bounded") is False
+            if not opens_more_connections:
+                yield element, field
     for component in system.components.values():
         count_field = stopping_field(component)
         # If nothing needs it, it may be switched off on purpose.

@@ -15,6 +15,7 @@ def test_an_empty_pool_is_worse_than_one_connection_and_its_fix_works():
     assert empty.exposure > single.exposure
     passes("LAW021", POOL % empty.advised[0].value)
     passes("LAW021", POOL % "0, bounded: false")
+    passes("MAN031", POOL % "0, bounded: false")
 
 
 @pytest.mark.parametrize(
@@ -23,6 +24,9 @@ def test_an_empty_pool_is_worse_than_one_connection_and_its_fix_works():
         "services: {web: {capacity: {concurrency: %d}}}",
         "services: {web: {replicas: %d, load: {peak: 5/s}}}",
         "services: {web: {calls: [{to: db, bulkhead: {max_concurrent: %d}}]}, db: {}}",
+        "services: {web: {calls: [{to: db, pool: %d}]}, db: {}}",
+        "services: {web: {consumes: [{from: bus/a, batch: %d}]}}\nbrokers: {bus: {topics: {a: {}}}}",
+        "services: {web: {consumes: [{from: bus/a, batch: {size: %d}}]}}\nbrokers: {bus: {topics: {a: {}}}}",
         "brokers: {bus: {topics: {orders: {partitions: %d}}}}",
         "datastores: {db: {partition_key: {cardinality: %d}}}",
         "networks: {pooler: {connections: {max: %d}}}",
