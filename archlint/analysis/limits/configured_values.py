@@ -44,7 +44,7 @@ def exceeds_a_cap(value: object, key: str, technology: Technology) -> bool:
         if cap.kind != "hard":
             continue
         for limit in capped_by(cap, technology.limits):
-            amount = configured(value, limit) if limit.key == key else None
+            amount = configured(value, limit) if key in (limit.key, *limit.also) else None
             if amount is not None and cap.amount < amount < math.inf:
                 return True
     return False

@@ -15,7 +15,11 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.technology import Technology
 from archlint.production.values import Value
 
-_RDS = {"backup_retention_period": "BackupRetentionPeriod", "allocated_storage": "AllocatedStorage"}
+_RDS = {
+    "backup_retention_period": "BackupRetentionPeriod",
+    "allocated_storage": "AllocatedStorage",
+    "max_allocated_storage": "MaxAllocatedStorage",
+}
 _CACHED_METHODS = {"method_settings.cache_ttl_in_seconds": "CacheTtlInSeconds"}
 _REDRIVE = {"redrive_policy.maxReceiveCount": "maxReceiveCount"}
 
