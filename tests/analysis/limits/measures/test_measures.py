@@ -256,9 +256,12 @@ FIGURES: dict[tuple[str, str], float | list[float]] = {
     ("db", "hottest_key_read_rate"): 100,
     ("db", "key_read_rate"): 100,
     ("db", "key_write_rate"): [200, 10],  # of the table, and of its index
-    ("db", "hottest_key_write_units"): [1000 * 20e3 / KIB * share for share in (0.2, 0.01)],
+    # The table, then the index with the smallest entries and with whole items.
+    ("db", "hottest_key_write_units"): [1000 * 20e3 / KIB * 0.2, 1000 * 0.01, 1000 * 20e3 / KIB * 0.01],
     ("db", "hottest_key_read_units"): 500 * 16 / 2 * 0.2,  # 64 KiB are sixteen units, half of that by default
-    ("db", "hottest_key_request_units"): [(500 * 4.76 + 1000 * WRITE_OF_20KB) * share for share in (0.2, 0.01)],
+    ("db", "hottest_key_request_units"): [
+        (500 * 4.76 + 1000 * write) * share for write, share in ((WRITE_OF_20KB, 0.2), (5, 0.01), (WRITE_OF_20KB, 0.01))
+    ],
     ("db", "write_throughput"): 1000 * 8 * KIB,
     ("db", "write_throughput_per_shard"): 1000 * 8 * KIB / 3,
     ("db", "replication_clients"): 2,

@@ -463,9 +463,7 @@ def answered(body, path, answer):
 
 
 def test_a_period_that_is_only_named_raises_the_question():
-    assert "datastores.db.partition_key.grows" in [
-        question.path for question in report_of(GUESSES["a date"]).questions
-    ]
+    assert "datastores.db.partition_key.grows" in [question.path for question in report_of(GUESSES["a date"]).questions]
 
 
 @pytest.mark.parametrize(("technology", "name"), [("dynamodb", "order_id"), ("spanner", "UserId + LastAccess")])
