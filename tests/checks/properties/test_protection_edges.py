@@ -317,7 +317,8 @@ datastores: {{db: {{technology: dynamodb, {key}}}}}
     ("name", "fields", "expected"),
     [
         ("tenant", "", [("warning", 1577)]),
-        ("tenant + day", "", [("warning", 1577)]),  # a period in the name alone is a guess
+        ("tenant + day", "", [("warning", 4.32)]),
+        ("tenant + due_day", "", [("warning", 1577)]),  # it may not be the day of the write
         ("tenant + day, grows: each-period", "", [("warning", 4.32)]),
         ("tenant + day, grows: each-period", "size: 1GB, growth: 20GB/day", [("warning", 10)]),
         ("tenant", "settings: {default_time_to_live: 86400}", [("warning", 4.32)]),

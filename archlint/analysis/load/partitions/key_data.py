@@ -106,6 +106,8 @@ def largest_values(store: Component, load: Load) -> list[KeyData]:
         estimates = [_stated_largest(store, key, key.largest)]
         if not key.holds_one_period:
             estimates += [_mean_data_per_value(store, key), _largest_after_growth(store, key, key.largest, load)]
+    elif _is_only_a_named_period(key):
+        estimates = [_mean_data_per_value(store, key), _accumulated_data(store, key, load)]
     elif key.holds_one_period:
         estimates = [_accumulated_data(store, key, load) or _mean_data_per_value(store, key)]
     else:
@@ -188,7 +190,7 @@ def inflow_of_hottest(store: Component, load: Load) -> Inflow | None:
     if hot is not None and hot.stated_by == "hottest" and _is_mostly_read(store, load):
         hot = HotKey(1 / key.count) if key.count else None
     # A key that is only a period gets all of that period's data, whatever its share over all time is.
-    if key.grows is None and key.holds_one_period and _is_only_a_period(key):
+    if _is_only_a_named_period(key):
         hot = HotKey(1 / key.split.value, assumes=f"'{key.name}' is the period of each write. If not, set `grows`")
     inflow = _inflow(store, load)
     if hot is None or inflow is None:
@@ -196,8 +198,9 @@ def inflow_of_hottest(store: Component, load: Load) -> Inflow | None:
     return Inflow(inflow.rate, share=hot.share, assumes=inflow.assumes or hot.assumes or _AS_THE_LOAD)
 
 
-def _is_only_a_period(key: Key) -> bool:
-    return all(part.kind == "period" for part in key.parts)
+def _is_only_a_named_period(key: Key) -> bool:
+    """Return whether the key is just a period, such as `day`, and doesn't set `grows`. Its values are the periods."""
+    return key.grows is None and key.holds_one_period and all(part.kind == "period" for part in key.parts)
 
 
 def _inflow(store: Component, load: Load) -> Inflow | None:
@@ -267,7 +270,8 @@ def _mean_data_per_value(store: Component, key: Key) -> KeyData | None:
     if not key.count:
         return None
     assumes = "`cardinality` counts keys across all time periods. If not, set `growth`"
-    return _share_of_all(store, "mean", 1 / key.count, assumes if key.holds_one_period else "")
+    may_count_one_period = key.holds_one_period and not _is_only_a_named_period(key)
+    return _share_of_all(store, "mean", 1 / key.count, assumes if may_count_one_period else "")
 
 
 def _share_of_all(store: Component, origin: Literal["load", "mean"], share: float, assumes: str) -> KeyData:
