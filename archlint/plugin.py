@@ -384,6 +384,15 @@ class Finding(Struct, frozen=True, kw_only=True):
             raise TypeError("`traits` must be a tuple of `Trait` members")
 
 
+class MismatchFinding(Finding, frozen=True, kw_only=True):
+    """A difference between a live manifest and its deployment files. It isn't part of the plugin API."""
+
+    answer_line: str = ""
+    """The line that resolves it, when it is pasted at the end of the manifest."""
+    hint: str = ""
+    """When to write something else. It has no names, so that a report can print it once for all."""
+
+
 def _are_traits(traits: object) -> bool:
     return isinstance(traits, tuple) and all(isinstance(trait, Trait) for trait in traits)
 

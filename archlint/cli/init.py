@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
+from functools import partial
 
 import click
 lazy from msgspec.structs import replace
@@ -24,6 +25,7 @@ from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
 from archlint.files.shell import shell_words
 from archlint.report.style import visible
+lazy from archlint.cli.editing.going_live import existing_manifest, go_live
 lazy from archlint.cli.schema import for_editors
 lazy from archlint.editing.live_starter import live_starter
 lazy from archlint.files.boundary import root_of, why_outside
@@ -41,12 +43,12 @@ _ASSISTANT_NOTE = "note: to have a coding assistant add what is in your code, gi
 
 
 @click.command("init")
-@click.argument("folder", default=".", type=click.Path(exists=True, file_okay=False))
+@click.argument("folder", default=".", type=click.Path(exists=True))
 @click.option(
     "--from", "sources", multiple=True, metavar="SOURCE",
     help="Import files of this type, such as helm or compose (repeatable).",
 )  # fmt: skip
-@click.option("--live", is_flag=True, help="Write a short manifest that stays in sync with your deployment files.")
+@click.option("--live", is_flag=True, help="Write a manifest that reads your deployment files, or convert yours.")
 @click.option("--empty", is_flag=True, help="Write an empty template, even if there are files to import.")
 @click.option("--name", help="Name of the system.")
 @objective_option
@@ -65,15 +67,25 @@ def command(
     With --live, archlint reads your deployment files on every run, and the manifest holds only what they don't cover.
     Otherwise it copies their values into the manifest, asking first if run in a terminal.
 
-    An existing manifest is never overwritten. A JSON Schema is saved next to the new one for editor completion.
+    If there is a manifest, --live edits it in place: it sets `from`, links each component to its workload, and removes
+    values that the files also set. To choose one of several manifests, pass it as FOLDER.
+
+    A JSON Schema is saved next to a new manifest for editor completion.
     """
-    target = os.path.normpath(os.path.join(folder, MANIFEST))
-    if os.path.lexists(target):
-        how = f"to add to it, run `archlint import SOURCE PATH --into {shell_words(target)}`"
-        how = "to make it live, set `from: auto` and run `archlint check --fix`" if live else how
-        raise UsageError(f"{target} already exists; {how}")
     if empty and (sources or live):
         raise UsageError(f"--empty can't be used with {'--live' if live else '--from'}")
+    if live and (manifest := existing_manifest(folder)):
+        if name is not None:
+            raise UsageError(f"--name only applies to a new manifest; edit `system.name` in {manifest}")
+        from_options = partial(_from_value, sources)
+        has_options = from_options(folder, folder) != AUTO
+        return go_live(manifest, folder if os.path.isdir(folder) else os.curdir, from_options, has_options, objective)
+    if not os.path.isdir(folder):
+        raise UsageError(f"{folder} is not a folder; to make this manifest live, add --live")
+    target = os.path.normpath(os.path.join(folder, MANIFEST))
+    if os.path.lexists(target):
+        how = f"run `archlint import SOURCE PATH --into {shell_words(target)}`"
+        raise UsageError(f"{target} already exists; to add to it, {how}")
     if live:
         text = _live_manifest_text(folder, sources, name, objective)
         to_file(target, _write_schema(folder) + text)
@@ -91,7 +103,7 @@ def command(
 def _live_manifest_text(folder: str, sources: tuple[str, ...], name: str | None, objective: str | None) -> str:
     """Read the deployment files in the folder, and return the text of a first live manifest for them."""
     choice = replace(chosen_for([folder]), manifest_folder=os.path.realpath(folder))
-    from_value = _from_value(folder, sources)
+    from_value = _from_value(sources, folder, folder)
     requested = [SourceRequest(source, (folder,)) for source in sources or (AUTO,)]
     with progress("importing"):
         imported = import_sources(requested, name, objective=SYSTEM_OBJECTIVE, choice=choice)
@@ -109,10 +121,12 @@ def _live_manifest_text(folder: str, sources: tuple[str, ...], name: str | None,
     return live_starter(imported, from_value, objective, redraft)
 
 
-def _from_value(folder: str, sources: tuple[str, ...]) -> str | dict[str, object]:
-    """Return the manifest's `from` value that is equivalent to the command line's sources and options."""
+def _from_value(sources: tuple[str, ...], folder: str, searched: str) -> str | dict[str, object]:
+    """Return the `from` of a manifest in `folder` that reads `searched` with the command line's sources and options."""
     options = click.get_current_context().params
-    fields: dict[str, object] = dict.fromkeys(sources, os.curdir)
+    path = relative_path(searched, folder)
+    is_own_folder = path == os.curdir
+    fields: dict[str, object] = dict.fromkeys(sources if sources or is_own_folder else (AUTO,), path)
     if options["env"]:
         fields["env"] = options["env"]
     files_by_key = {"values": options["values"], "var_files": options["var_file"], "charts": options["charts"]}
@@ -122,7 +136,7 @@ def _from_value(folder: str, sources: tuple[str, ...]) -> str | dict[str, object
                 raise UsageError(f"{file} {reason}; a live manifest can only read files in its own repository")
         if files:
             fields[key] = [relative_path(file, folder) for file in files]
-    if len(sources) == 1 and len(fields) == 1:  # a single source without options has a short form
+    if len(sources) == len(fields) == 1 and is_own_folder:  # a single source without options has a short form
         return sources[0]
     return fields or "auto"
 

@@ -1,6 +1,7 @@
 """Removes the values that a live manifest copied from its deployment files. The joined system stays the same.
 
-A copy would remain after the files drop the value. A value that a person typed is not a copy, even if it is equal.
+A copy would remain after the files drop the value. A value that a person typed only counts as a copy in the
+components that the caller names, and only if a deployment file sets it: an equal default or guess is weaker evidence.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from typing import Any
 
 from archlint.editing.edits import edited, span_of
 from archlint.editing.insertion import Insertions
-from archlint.editing.removal import removals, span_of_entry
+from archlint.editing.removal import emptying, removals, span_of_entry
 from archlint.importers.drafting.data import FinishedDraft
 from archlint.knowledge.languages import is_source_code
 from archlint.manifest import shapes
@@ -32,14 +33,18 @@ _COMMENT_OF_ARCHLINT = re.compile(r"\s*archlint:|(?:[^:]*:)? from \S.*:[0-9]+(?:
 """An ignore, `# from FILE:LINE`, or `# FIELD: from FILE:LINE`."""
 
 
-def without_copies(document: Document, layers: Layers, in_use: Collection[int] | None) -> str:
+def without_copies(
+    document: Document, layers: Layers, in_use: Collection[int] | None, typed_in: Collection[Path] = ()
+) -> str:
     """Return the manifest's text without the values copied from its files; unchanged if that would be invalid.
 
     A line with an ignore stays if it is among `in_use`, or if `in_use` is None. A person's comment always stays.
+    `typed_in` are the components in which values without an origin count too.
     """
     ignored = set(_ignored_lines(document))
-    copies = _CopyFinder(document, layers, ignored if in_use is None else ignored.intersection(in_use))
-    text = edited(document.text, removals(document, set(copies.paths())))
+    copies = _CopyFinder(document, layers, ignored if in_use is None else ignored.intersection(in_use), typed_in)
+    edits = [*removals(document, set(copies.paths())), *(emptying(document, path) for path in copies.emptied)]
+    text = edited(document.text, edits)
     after = load(text.encode(), document.name)
     if after.manifest is None:
         return document.text
@@ -61,12 +66,21 @@ def _comments_of_people(document: Document) -> list[Comment]:
 
 
 class _CopyFinder:
-    def __init__(self, document: Document, layers: Layers, kept_lines: Collection[int]) -> None:
+    def __init__(
+        self, document: Document, layers: Layers, kept_lines: Collection[int], typed_in: Collection[Path]
+    ) -> None:
         self._document = document
         self._layers = layers
         self._kept_lines = kept_lines
         self._data = document.data or {}
         self._equal_copies = {copy.written: copy.by for copy in layers.copies if copy.is_same}
+        self._typed_copies = {
+            copy.written for copy in layers.copies if copy.is_overridden and copy.path[:2] in typed_in
+        }
+        self._typed: list[Path] = []
+        """The removable values that have no origin."""
+        self.emptied: list[Path] = []
+        """The components that `paths` found to have only copies, and that stay as `{}`."""
         around_links = {path[:end] for path in layers.declared_links for end in range(2, len(path) + 1)}
         self._only_in_manifest = around_links - layers.shared
         """The mappings and lists that may hold copies, but that the files don't have."""
@@ -110,13 +124,24 @@ class _CopyFinder:
     def _removable_below(self, path: Path, value: Any) -> list[Path]:
         """Return the paths of the copies at or below `path`: `path` itself if all of its content can be removed."""
         if path in self._equal_copies:
-            return [path] if self._is_editable(path) and self._is_imported(path) else []
+            return [path] if self._is_editable(path) and self._is_copy(path) else []
         is_section = len(path) == 1
         is_also_in_files = path in self._layers.shared
         may_hold_copies = is_section or is_also_in_files or path in self._only_in_manifest
         if not isinstance(value, dict | list) or not may_hold_copies:
             return []
         return self._removable_in_collection(path, value)
+
+    def _is_copy(self, path: Path) -> bool:
+        """Return whether a value that equals the files' may be removed, and record it if a person typed it."""
+        if self._is_imported(path):
+            return True
+        cited_paths = (cited for cited in self._origins if cited[: len(path)] == path)
+        has_origin = any(cited_paths) or imported_from(self._document, path) is not None
+        if has_origin or path not in self._typed_copies:
+            return False
+        self._typed.append(path)
+        return True
 
     def _removable_in_collection(self, path: Path, value: Any) -> list[Path]:
         """Return `[path]` if a whole mapping or list can be removed, or else the removable paths inside it."""
@@ -128,8 +153,13 @@ class _CopyFinder:
         for step in content_steps:
             inner += self._removable_below((*path, step), value[step])
         is_all_removable = {(*path, step) for step in content_steps} == set(inner)
-        if is_all_removable and self._can_remove_collection(path, naming_keys, is_empty=not inner):
+        # A person who typed a component or a call has declared it, so it stays.
+        is_declared = (len(path) == 2 or _is_element(path)) and any(typed[: len(path)] == path for typed in self._typed)
+        if is_all_removable and not is_declared and self._can_remove_collection(path, naming_keys, is_empty=not inner):
             return [path]
+        if is_all_removable and is_declared and len(path) == 2 and ORIGINS not in value and self._is_editable(path):
+            self.emptied.append(path)
+            return []
 
         # The collection stays, so it must keep its required fields and at least one entry.
         if not self._insertions.owns(path):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -30,15 +30,20 @@ from archlint.engine.texts import load_sources
 from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live
 from archlint.manifest.field_paths import parent_of
-from archlint.manifest.layers import FROM
+from archlint.manifest.layers import DEPLOYED, FROM
+from archlint.manifest.matching import components_of
 from archlint.manifest.pasted.recognising import find_pasted
 from archlint.manifest.text.decoding import decode
-from archlint.manifest.text.problems import Correction, Place
+from archlint.manifest.text.problems import Correction, Path, Place
 from archlint.manifest.text.reader import Document, read
+from archlint.manifest.text.tree import value_at
 
 UNUSED_IGNORE = "MAN014"
 _MAX_ROUNDS = 12
 """A removed ignore may set a copy free, and a removed copy may leave an ignore unused."""
+
+TypedIn = Callable[[Document], Collection[Path]]
+"""Returns the components of a manifest in which a value that a person typed counts as a copy."""
 
 
 class Fix(Struct, frozen=True):
@@ -106,7 +111,7 @@ class Fixer:
         for _ in range(_MAX_ROUNDS):
             report = self._check(self.sources, self._settings_of)
             misplaced = list(_misplaced_ignores(report))
-            if fixes := list(fixes_of_copies(self.sources, self.request, report)):
+            if fixes := self._harmless_removals(report, _linked_components):
                 old_report = self._check_unfiltered(self.sources)
                 self._remove("copied values", fixes)
                 self.sources = self._keep_ignores(old_report, self.sources)
@@ -115,6 +120,34 @@ class Fixer:
             else:
                 self.notes += [_note_on_misplaced(unused, finding) for unused, finding in misplaced]
                 break
+
+    def go_live(self, live: Sequence[Source]) -> Report:
+        """Take these live versions of the manifests, remove all their copied values, and return their report."""
+        self.sources = self._keep_ignores(self._check_unfiltered(self.sources), live)
+        report = self._check_unfiltered(self.sources)
+        if fixes := self._harmless_removals(report, _all_components, keeps_ignores=True):
+            self._remove("copied values", fixes)
+            self.sources = self._keep_ignores(report, self.sources)
+        return self._check_unfiltered(self.sources)
+
+    def _harmless_removals(self, report: Report, typed_in: TypedIn, *, keeps_ignores: bool = False) -> list[Fix]:
+        """Return the fixes that remove copied values, except the typed values that a finding depends on."""
+        spared: set[str] | None = set()
+
+        def unspared(manifest: Document) -> list[Path]:
+            return [] if spared is None else [path for path in typed_in(manifest) if path[1] not in spared]
+
+        while True:
+            fixes = list(fixes_of_copies(self.sources, self.request, None if keeps_ignores else report, unspared))
+            if not fixes or spared is None:
+                return fixes
+            before = self._check_unfiltered(self.sources)
+            after = self._check_unfiltered([with_edits(source, [fix.edit for fix in fixes]) for source in self.sources])
+            affected = {component for component, *_ in _risks(before) ^ _risks(after)}
+            if not affected:
+                return fixes
+            # If sparing a finding's own component didn't help, the value is in another one.
+            spared = None if affected <= spared else spared | affected
 
     def _remove(self, what: str, fixes: Sequence[Fix]) -> None:
         edited = [with_edits(source, [fix.edit for fix in fixes]) for source in self.sources]
@@ -173,8 +206,28 @@ def _title(correction: Correction, old: str, new: str) -> str:
     return f"Replace `{old}` with `{new}`"
 
 
-def fixes_of_copies(sources: Iterable[Source], request: Request, report: Report) -> Iterator[Fix]:
-    """Yield one fix for each live manifest that has copied values. It removes them all."""
+def _risks(report: Report) -> set[tuple[str, object]]:
+    """Return the component and the identity of each finding, whatever its place. Unused ignores aren't risks."""
+    findings = (finding for finding in report.findings if finding.code != UNUSED_IGNORE)
+    return {(found.component, (found.selector, found.subject, found.key, found.severity)) for found in findings}
+
+
+def _all_components(manifest: Document) -> list[Path]:
+    return [(section, name) for section, name, _ in components_of(manifest.data or {})]
+
+
+def _linked_components(manifest: Document) -> list[Path]:
+    """Return the components that set `deployed`, and so leave their values to the deployment files."""
+    return [path for path in _all_components(manifest) if DEPLOYED in value_at(manifest.data, path)]
+
+
+def fixes_of_copies(
+    sources: Iterable[Source], request: Request, report: Report | None, typed_in: TypedIn = lambda _: ()
+) -> Iterator[Fix]:
+    """Yield one fix for each live manifest that has copied values. It removes them all.
+
+    `report` shows which ignores are unused, and go with their lines.
+    """
     live = list(filter(is_live, sources))
     drafts = Drafts()
     load_sources(live, request, drafts)
@@ -184,16 +237,21 @@ def fixes_of_copies(sources: Iterable[Source], request: Request, report: Report)
         written = read(source.content, source.name)
         joined = drafts.of[source.name].document
         assert joined.layers is not None
-        ignored = [finding for finding in report.with_subsumed if finding.suppressed]
-        # An ignore may be on the line of the finding's component (depth 2), or on that of its field.
-        in_use = {manifest_line(joined, depth, finding) or 0 for finding in ignored for depth in (2, None)}
         # After an incomplete run, any ignore may be in use.
-        text = without_copies(written, joined.layers, in_use=in_use if _is_complete_run(report) else None)
+        in_use = _lines_of_ignored(report, joined) if report and _is_complete_run(report) else None
+        text = without_copies(written, joined.layers, in_use, typed_in(written))
         if text != written.text:
             place = written.spans.place_of((FROM,), "key")
             yield Fix(
                 "Remove values copied from the deployment files", place, Edit(source.name, 0, len(written.text), text)
             )
+
+
+def _lines_of_ignored(report: Report, joined: Document) -> set[int]:
+    """Return the lines of a manifest at which an ignore may be in use."""
+    ignored = [finding for finding in report.with_subsumed if finding.suppressed]
+    # An ignore may be on the line of the finding's component (depth 2), or on that of its field.
+    return {manifest_line(joined, depth, finding) or 0 for finding in ignored for depth in (2, None)}
 
 
 def _is_complete_run(report: Report) -> bool:

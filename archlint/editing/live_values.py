@@ -56,11 +56,15 @@ def changes(old: Any, new: Any, path: Path = ()) -> Iterator[tuple[Path, Any]]:
 
     New items must be at the end of their lists.
     """
-    if isinstance(old, dict | list) and type(old) is type(new):
+    if isinstance(old, dict | list) and type(old) is type(new) and not _loses_entries(old, new):
         for step, value in new.items() if isinstance(new, dict) else enumerate(new):
             yield from changes(value_at(old, (step,)), value, (*path, step))
     elif old != new:
         yield path, new
+
+
+def _loses_entries(old: Any, new: Any) -> bool:
+    return not old.keys() <= new.keys() if isinstance(old, dict) else len(new) < len(old)
 
 
 def _put_by_joined_path(tree: Any, joined: Any, path: Path, value: object) -> Path:

@@ -77,7 +77,7 @@ def verified(document: Document, text: str, changed: Collection[Path] = ()) -> L
         problem = loaded.problems[0]
         raise MergeError(f"the imported values would make {document.name} invalid: {problem.message}")
     for path, value in _leaves(document.data, ()):
-        if path not in changed and value_at(loaded.document.data, path) != value:
+        if value_at(loaded.document.data, path) != value and not any(path[: len(new)] == new for new in changed):
             raise MergeError(f"merging would change {'.'.join(map(str, path))} in {document.name}; merge it by hand")
     return loaded
 

@@ -35,6 +35,15 @@ def removals(document: Document, paths: Collection[Path]) -> Iterator[Edit]:
             yield Edit(document.name, start, end, "")
 
 
+def emptying(document: Document, path: Path) -> Edit:
+    """Return the edit that replaces the mapping under a key with `{}`."""
+    node = document.spans.node(path)
+    assert node is not None
+    _, key_end = document.spans.extent(node - 1)  # a key's node precedes its value's
+    _, end = document.spans.extent(node)
+    return Edit(document.name, key_end, end, ": {}")
+
+
 def span_of_entry(document: Document, path: Path) -> tuple[int, int]:
     """Return the span from the key, or from the start of a list item, to the end of the value."""
     spans = document.spans

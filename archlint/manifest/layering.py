@@ -20,6 +20,8 @@ from archlint.manifest.origins import ORIGINS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.short_forms import COMPONENTS
 from archlint.manifest.text.tree import ABSENT, NAMING, value_at
+lazy from archlint.manifest.text.credentials import without_credentials
+lazy from archlint.manifest.text.writing import flow
 
 _PROBES_KEY = "health_check"
 _TEAM_FIELDS = ("description", "owner", "tier", "staff_only")
@@ -39,8 +41,8 @@ class ValueComparer(Protocol):
     def says_more(self, written: Path, source: Path) -> bool:
         """Return whether the manifest's value is the more exact of two equal ones: a technology with its version."""
 
-    def setting_for(self, written: Path, component: Path) -> tuple[str, bool] | None:
-        """Return (name, whether the values agree) for the imported setting that determines the field, or None."""
+    def setting_for(self, written: Path, component: Path) -> tuple[str, bool, str] | None:
+        """Return the imported setting that determines the field, whether they agree, and its value for the field."""
 
 
 def merge_with_draft(
@@ -57,7 +59,7 @@ def merge_with_draft(
     declared_links = {path: node for path, node in matching.link_settings.items() if path not in merge.shared}
     for path, settings in declared_links.items():
         data = _replaced(data, path, merge.declared_link(value_at(data, path), settings, path))
-    copies = tuple(_with_routes(copy, data) for copy in merge.copies)
+    copies = tuple(_with_routes(copy, data, stated) for copy in merge.copies)
     return data, Layers(
         drafted=merge.drafted,
         copies=copies,
@@ -126,7 +128,7 @@ def naming_field(joined: Any) -> dict[str, Any]:
     return {key: joined[key] for key in keys[:1]}
 
 
-def _with_routes(copy: CopiedValue, data: dict[str, Any]) -> CopiedValue:
+def _with_routes(copy: CopiedValue, data: dict[str, Any], stated: dict[str, Any]) -> CopiedValue:
     """Fill in the texts that messages need for a value that both the manifest and the deployment files set."""
     source_path = copy.by  # where the deployment files set the value: the same field, or a setting
     # Routes are relative to the component, which is the first two steps of a path.
@@ -135,7 +137,10 @@ def _with_routes(copy: CopiedValue, data: dict[str, Any]) -> CopiedValue:
     drafted = copy.drafted or f"`{source_path[-1]}: {_as_yaml_text(value_at(data, source_path))}`"
     # The user may list this route under `misread`, where brackets need YAML quotes.
     misread_entry = f"'{source_route}'" if "[" in source_route else source_route
-    return replace(copy, drafted=drafted, field=field, misread=misread_entry)
+    line = f"{format_route(copy.written, stated)}: {copy.deployed}" if copy.deployed else ""
+    if line and without_credentials(line) != line:
+        line = ""
+    return replace(copy, drafted=drafted, field=field, misread=misread_entry, line=line)
 
 
 class _Merge:
@@ -212,7 +217,7 @@ class _Merge:
             if setting is None:
                 remaining[key] = value
                 continue
-            setting_name, is_same = setting
+            setting_name, is_same, implied = setting
             setting_path = (*field_path[:2], "settings", setting_name)
             self.copies.append(
                 CopiedValue(
@@ -222,6 +227,8 @@ class _Merge:
                     stated=_as_yaml_text(value),
                     drafted="",
                     is_same=is_same,
+                    deployed=implied,
+                    is_overridden=True,
                 )
             )
         return remaining
@@ -232,10 +239,10 @@ class _Merge:
         A declared flow replaces the drafted flow with the same entry, and inherits its `through` if it sets none. Other
         drafted flows are added, with their entry as a suffix if their name is taken.
         """
-        flows = {name: dict(flow) for name, flow in stated.items()}
+        flows = {name: dict(fields) for name, fields in stated.items()}
         for name, node in drafted.items():
             same_entry_names = [
-                stated_name for stated_name, flow in stated.items() if flow["entry"] == node.value["entry"].value
+                stated_name for stated_name, fields in stated.items() if fields["entry"] == node.value["entry"].value
             ]
             for stated_name in same_entry_names:
                 if "through" in node.value and "through" not in flows[stated_name]:
@@ -365,6 +372,8 @@ class _Merge:
                     stated=_as_yaml_text(stated),
                     drafted=_as_yaml_text(drafted_value),
                     is_same=is_same,
+                    deployed="" if is_same else flow(drafted_value),
+                    is_overridden=not manifest_wins,
                 )
             )
         return stated if manifest_wins else self._take_from_draft(drafted, path)

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from msgspec import Struct, field
 
 from archlint.manifest.text.problems import Path
+lazy from archlint.manifest.text.writing import scalar
 
 FROM = "from"
 DEPLOYED = "deployed"
@@ -18,7 +19,8 @@ class CopiedValue(Struct, frozen=True):
     """A value set by both the manifest and the files, as written. They only differ where the files take precedence.
 
     `path` is in the joined tree, `written` in the manifest. `by` leads to the files' value: to `path`, or to a setting.
-    `field` and `misread` are the routes of `path` and of `by` below their component.
+    `field` and `misread` are the routes of `path` and of `by` below their component. `line` is the answer that sets the
+    field to `deployed`, the files' value as YAML; it is empty if that can't be printed.
     """
 
     path: Path
@@ -29,15 +31,31 @@ class CopiedValue(Struct, frozen=True):
     is_same: bool
     field: str = ""
     misread: str = ""
+    deployed: str = ""
+    line: str = ""
+    is_overridden: bool = False
+    """Whether the files' value is used. Otherwise it is only a default or a guess, or the team decides the field."""
 
 
 class Orphan(Struct, frozen=True):
-    """A component of the manifest whose `name` the files do not have. `near` are similar names that they have."""
+    """A component of the manifest whose `name` the files do not have. `route` leads to its `deployed` field.
+
+    `near` are the names that it may have in the files, and `likely` is the one to offer, if any. With `is_certain`,
+    no other name fits.
+    """
 
     path: Path
     name: str
-    near: tuple[str, ...]
+    route: str
+    near: tuple[str, ...] = ()
+    likely: str = ""
+    is_certain: bool = False
     is_left_out: bool = False
+
+    @property
+    def line(self) -> str:
+        """Return the answer that says where the component is deployed."""
+        return f"{self.route}: {scalar(self.likely or ELSEWHERE)}"
 
 
 class Deployment(Struct, frozen=True):

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from difflib import get_close_matches
 from typing import Any
 
 from archlint.manifest.fast_path.compiled import MODELS
-from archlint.manifest.field_paths import FieldPathError, parse_route, resolve_all
+from archlint.manifest.field_paths import FieldPathError, format_route, parse_route, resolve_all
 from archlint.manifest.layers import DEPLOYED, ELSEWHERE, MISREAD, Orphan
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.names import drafted_flow, normal
@@ -23,7 +22,6 @@ _TARGET_KEYS = ("to", "from", "on", "entry")
 """The keys that name the target of a mapping. Without its target, the mapping means nothing."""
 _OTHER_NAME_OF_COUNT = {"replicas": "nodes", "nodes": "replicas"}
 _HOSTED_SECTIONS = ("brokers", "datastores", "caches")
-_MAX_SIMILAR_NAMES = 3
 
 
 class DraftNode:
@@ -102,6 +100,8 @@ class Matching:
         self.link_settings: dict[Path, DraftNode] = {}
         """The drafted fields for each link that only the manifest has, by the link's path."""
         self.orphans: list[Orphan] = []
+        self.unmatched: list[str] = []
+        """The deployed components that the manifest doesn't name."""
         self.idle: list[tuple[Path, str]] = []
         """The `misread` entries that match nothing, each with the reason."""
         self.problems: list[Problem] = []
@@ -137,12 +137,12 @@ class Matching:
                 if drafted_name in self._stand_ins:  # the files mention it, but don't deploy it
                     unmatched.append(((section, name), deployed_name))
 
-        unmatched_drafted = [
+        self.unmatched = [
             name for name in self._section_by_drafted_name if name not in matches and name not in self._stand_ins
         ]
-        self.problems += self._clashes(unmatched_drafted)
+        self.problems += self._clashes(self.unmatched)
         for path, deployed_name in unmatched:
-            if orphan := self._orphan(path, deployed_name, unmatched_drafted):
+            if orphan := self._orphan(path, deployed_name):
                 self.orphans.append(orphan)
         return matches
 
@@ -154,8 +154,8 @@ class Matching:
                 hint = f"Rename this component, or add one with `deployed: {name}`."
                 yield Problem("MAN003", message, (section, name), "key", hint=hint)
 
-    def _orphan(self, path: Path, deployed_name: str, unmatched_drafted: list[str]) -> Orphan | None:
-        """Return the record of a component that the files do not have, with similar names from the files.
+    def _orphan(self, path: Path, deployed_name: str) -> Orphan | None:
+        """Return the record of a component that the files do not have.
 
         None means that no file is expected to deploy the component.
         """
@@ -164,14 +164,8 @@ class Matching:
             return None
         if deployed is None and path[0] in _HOSTED_SECTIONS and value_at(self._stated, path).get("runs_on"):
             return None  # a queue or a logical database is deployed with its server
-        # Suggest the names that contain or resemble this one, or else those of its section if they are few.
-        longer_names = [name for name in unmatched_drafted if f"-{normal(deployed_name)}-" in f"-{normal(name)}-"]
-        similar = dict.fromkeys(
-            (*sorted(longer_names, key=len), *get_close_matches(deployed_name, unmatched_drafted, _MAX_SIMILAR_NAMES))
-        )
-        same_section = [name for name in unmatched_drafted if self._section_by_drafted_name[name] == path[0]]
-        suggested = list(similar) or (same_section if len(same_section) <= _MAX_SIMILAR_NAMES else [])
-        return Orphan(path, deployed_name, tuple(suggested[:_MAX_SIMILAR_NAMES]), is_left_out=deployed == "none")
+        route = format_route((*path, DEPLOYED), self._stated)
+        return Orphan(path, deployed_name, route, is_left_out=deployed == "none")
 
     def _fit_draft(self, matches: dict[str, Path]) -> None:
         """Give the drafted components the manifest's names and sections, and drop what is left out or misread."""

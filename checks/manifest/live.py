@@ -5,10 +5,15 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import holder_of
 from archlint.common.phrases import first_few, listed_names
-from archlint.plugin import WARNING, Finding, Iterator, NotApplicable, Related, System, Trait, check
+from archlint.plugin import WARNING, Finding, Iterator, MismatchFinding, NotApplicable, Related, System, Trait, check
 lazy from archlint.system.elements import Layers
 
 _MAX_NAMED_FILES = 2
+_IF_VALUE_IS_RIGHT = "If the manifest's value is the right one, change the deployment file instead."
+_IF_NAME_IS_WRONG = (
+    "`deployed` is a name from `archlint import auto .`, or `elsewhere` for what a remote chart, an operator or "
+    "another repository provides."
+)
 
 
 @check(
@@ -33,9 +38,9 @@ def copy_differs(system: System, analyses: Analyses) -> Iterator[Finding]:
 
     At 3 AM: the team expects eight replicas, but only two are running.
 
-    How to fix: remove the field from the manifest, or change the deployment file. If archlint misreads the file, first
-    try `env`, `values` or `var_files` under `from`, which keep the value in sync with the file. Otherwise, list the
-    field's path under `misread`.
+    How to fix: paste the printed line at the end of the manifest and run `archlint check --fix`, which takes the
+    file's value. Or change the deployment file. If archlint misreads the file, first try `env`, `values` or `var_files`
+    under `from`, which keep the value in sync with the file. Otherwise, list the field's path under `misread`.
 
     When it is wrong: a pipeline sets the value at deploy time. List the field under `misread`.
 
@@ -69,12 +74,14 @@ def copy_differs(system: System, analyses: Analyses) -> Iterator[Finding]:
             deployed_value = copy.drafted
             statement = f"The manifest sets `{copy.field}: {copy.stated}` on '{component_name}'"
             source = layers.places.get(copy.by, "a deployment file")
-            yield Finding(
+            yield MismatchFinding(
                 at=holder_of(system, copy.path),
-                message=f"{statement}, but {source} says {deployed_value}. The deployment file takes precedence",
+                message=f"{statement}, but {source} says {deployed_value}, which takes precedence",
                 summary=f"'{component_name}' differs from its deployment file",
-                remedy="Remove the value from the manifest, or change the deployment file. "
+                remedy=f"{_paste(copy.line) if copy.line else 'Remove the value from the manifest.'} "
                 f"If archlint misread the file, add `misread: [{copy.misread}]`.",
+                answer_line=copy.line,
+                hint=_IF_VALUE_IS_RIGHT,
                 related=(Related(holder_of(system, copy.by), f"the file says {deployed_value}"),),
             )
 
@@ -96,7 +103,8 @@ def not_deployed(system: System, analyses: Analyses) -> Iterator[Finding]:
     load.
 
     How to fix: set `deployed` to the name used in the deployment files. If the component is deployed some other way,
-    set `deployed: elsewhere`. If it no longer exists, remove it.
+    set `deployed: elsewhere`. To do either, paste the printed line at the end of the manifest and run
+    `archlint check --fix`. If the component no longer exists, remove it.
 
     When it is wrong: archlint didn't read the file that deploys it. The finding lists unread files, and `--format full`
     explains how to include them.
@@ -124,29 +132,25 @@ def not_deployed(system: System, analyses: Analyses) -> Iterator[Finding]:
           shop-web: {image: shop/web:1.4}
     """
     layers = _layers(system)
-    unread = f". Files not read: {first_few(layers.unread, _MAX_NAMED_FILES)}" if layers.unread else ""
+    unread = (f"no unread file deploys it: {first_few(layers.unread, _MAX_NAMED_FILES)}",) if layers.unread else ()
     for orphan in layers.orphans:
-        similar_text = f". Those files do define {listed_names(orphan.near)}" if orphan.near else ""
-        if orphan.is_left_out:
-            remedy = "Remove the entry, or rename it to match the deployment files."
-        elif orphan.near:
-            remedy = (
-                f"If '{orphan.near[0]}' is the same component, set `deployed: {orphan.near[0]}`. "
-                "Otherwise set `deployed: elsewhere`."
-            )
-        else:
-            remedy = (
-                "Set `deployed` to its name in the deployment files, or set `deployed: elsewhere`. "
-                "If it no longer exists, remove it."
-            )
-        yield Finding(
+        similar = f". It may be {listed_names(orphan.near, 'or')}" if orphan.near else ""
+        line = "" if orphan.is_left_out else orphan.line
+        yield MismatchFinding(
             at=holder_of(system, orphan.path),
             field="deployed",
-            message=f"'{orphan.name}' isn't in any deployment file that archlint read{similar_text}{unread}",
+            message=f"'{orphan.name}' isn't in the deployment files{similar}",
             summary=f"no file deploys '{orphan.name}'",
             quoted=(orphan.name, *orphan.near),
-            remedy=remedy,
+            remedy=_paste(line) if line else "Remove the entry, or rename it to match the deployment files.",
+            answer_line=line,
+            hint=_IF_NAME_IS_WRONG if line else "",
+            also_assumes=unread,
         )
+
+
+def _paste(line: str) -> str:
+    return f"Paste `{line}` at the end of the manifest, and run `archlint check --fix`."
 
 
 def _layers(system: System) -> Layers:

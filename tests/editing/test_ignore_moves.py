@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.cli.editing.lsp import _request_for
+from archlint.cli.editing.requests import request_of_check
 from archlint.cli.main import main
 from archlint.editing.project import Project
 from archlint.engine.request import Request
@@ -116,7 +116,7 @@ def test_a_live_manifest():
 
 def test_the_editor_moves_the_ignore_too(tmp_path):
     FILE.write_bytes((HEAD + BLOCK + ANSWER).encode())
-    (fix,) = Project(_request_for((str(tmp_path),))).fixes
+    (fix,) = Project(request_of_check((str(tmp_path),))).fixes
     assert fix.edit.text == HEAD + MOVED
 
 

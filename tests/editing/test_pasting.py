@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.cli.editing.lsp import _request_for
+from archlint.cli.editing.requests import request_of_check
 from archlint.cli.main import main
 from archlint.editing.edits import edited
 from archlint.editing.pasting import record_answers
@@ -238,7 +238,7 @@ def test_the_diff_and_the_editor_offer_the_same_edit(capsys, tmp_path):
     FILE.write_bytes(text.encode())
     assert main(["check", "--diff"]) == 1
     assert "+  db: {technology: postgresql, nodes: 2}" in capsys.readouterr().out
-    (fix,) = Project(_request_for((str(tmp_path),))).fixes
+    (fix,) = Project(request_of_check((str(tmp_path),))).fixes
     assert fix.place.line == 5
     assert edited(text, [fix.edit]) == ANSWERED
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.cli.editing.lsp import _request_for
+from archlint.cli.editing.requests import request_of_check
 from archlint.cli.main import main
 from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
@@ -39,13 +39,13 @@ def test_each_project_gets_its_own_baseline(monkeypatch, tmp_path):
         Path(name, "archlint.toml").write_text('baseline = "known.json"\n')
     # It also has entries for the others, whose configurations do not name it.
     assert main(["baseline", "write", "--baseline", "billing/known.json"]) == 0
-    report = Project(_request_for((str(tmp_path),))).report
+    report = Project(request_of_check((str(tmp_path),))).report
     assert [finding.system for finding in report.unsuppressed if finding.code == "OPS010"] == ["mail", "search"]
 
 
 def test_a_quick_fix_has_the_second_change(tmp_path):
     Path("archlint.yaml").write_bytes(OVERLOADED.encode())
-    project = Project(_request_for((str(tmp_path),)))
+    project = Project(request_of_check((str(tmp_path),)))
     finding = next(finding for finding in project.report.findings if finding.code == "LAW130")
     fix = next(quick_fixes(finding, project.document("archlint.yaml")))
     assert "also lower `pool.size`" in fix.title

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime
 import gc
 import os
 import sys
@@ -11,12 +10,10 @@ from importlib.util import find_spec
 
 import click
 
-from archlint.cli.settings import RunSettings
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
-lazy from archlint.cli.check import command as check
+lazy from archlint.cli.editing.requests import request_of_check
 lazy from archlint.editing.server import server_for
-lazy from archlint.engine.request import Request
 
 
 @click.command("lsp")
@@ -32,25 +29,5 @@ def command() -> int:
     gc.enable()  # it's off for other commands, which are too short-lived to benefit
     # A plugin that prints must not write into the protocol. The server closes what it is given.
     with open(os.dup(sys.stdout.fileno()), "wb") as protocol, redirect_stdout(sys.stderr):
-        server_for(_request_for).start_io(sys.stdin.buffer, protocol)
+        server_for(request_of_check).start_io(sys.stdin.buffer, protocol)
     return exit_codes.CLEAN
-
-
-def _request_for(paths: tuple[str, ...]) -> Request:
-    """Return the request that `archlint check PATHS` would make."""
-    context = click.Context(check)
-    click.Command.parse_args(check, context, ["--", *paths])  # the command's own override would delete old reports
-    settings = RunSettings(context)
-    return Request(
-        today=context.params["today"] or datetime.date.today(),
-        paths=paths,
-        baseline=settings.baseline(),
-        takes_project_baselines=True,
-        rules=settings.rules(),
-        configurations=settings.configurations,
-        exclude=settings.exclude(),
-        technologies=settings.technologies(),
-        prices=settings.prices(),
-        tries_fixes=True,
-        cache=not context.params["no_cache"],
-    )

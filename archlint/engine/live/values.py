@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from functools import cached_property
 from typing import Any
 
@@ -19,9 +20,18 @@ from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.system.elements import stated
 from archlint.system.fields import equal
 from archlint.system.workspace import link
+lazy from archlint.manifest.fast_path.plans import plan_at
+lazy from archlint.manifest.fast_path.specs import can_read
+lazy from archlint.manifest.text.writing import flow
 
 _AUTHORITATIVE_SOURCES = (*DEPLOYED, "istio", "envoy")
 """Sources whose files decide what runs. All others describe it."""
+_UNITS = (
+    *(("d", 86_400), ("h", 3_600), ("m", 60), ("s", 1), ("ms", 0.001)),
+    *(("GiB", 2**30), ("GB", 10**9), ("MiB", 2**20), ("MB", 10**6), ("KiB", 2**10), ("B", 1)),
+    ("", 1),
+)
+"""The units to write a number in, the largest of each dimension first."""
 
 
 class DraftValues:
@@ -70,8 +80,8 @@ class DraftValues:
             return len(manifest_value.partition("@")[2]) > len(drafted.partition("@")[2])
         return self._is_variant(manifest_value, drafted)
 
-    def setting_for(self, written: Path, component: Path) -> tuple[str, bool] | None:
-        """Return the imported setting that implies the manifest's field at `written`, and whether both agree.
+    def setting_for(self, written: Path, component: Path) -> tuple[str, bool, str] | None:
+        """Return the imported setting that implies the field at `written`, whether both agree, and the implied value.
 
         For example, `max_connections` implies `connections.max`. Return None if no explicit setting implies the field.
         """
@@ -90,7 +100,8 @@ class DraftValues:
         )
         key = next(sufficient_keys, explicit_keys[0])  # it may take several settings together
         manifest, _ = self._manifests
-        return key, equal(_validated_value_at(manifest, written), implied_value, field)
+        is_same = equal(_validated_value_at(manifest, written), implied_value, field)
+        return key, is_same, "" if is_same else _as_written(implied_value, written)
 
     @cached_property
     def _manifests(self) -> tuple[Manifest | None, Manifest | None]:
@@ -127,6 +138,20 @@ class DraftValues:
             system = workspace.systems.get("draft")
             self._spec_cache[component, keys] = system and system.components[str(component[1])].spec
         return self._spec_cache[component, keys]
+
+
+def _as_written(value: object, path: Path) -> str:
+    """Return a canonical value as YAML for the field at `path`, or "" if no short text has exactly that value."""
+    plan = plan_at(path)
+    if isinstance(value, bool | str):
+        return flow(value)
+    if not isinstance(value, int | float) or not plan or not math.isfinite(value):
+        return ""
+    for unit, factor in _UNITS:
+        number = value / factor
+        if number >= 1 and number.is_integer() and can_read(plan, f"{number:.0f}{unit}" if unit else int(number)):
+            return f"{number:.0f}{unit}"
+    return ""
 
 
 def _validated_value_at(manifest: Manifest | None, path: Path) -> Any:

@@ -44,7 +44,7 @@ from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.manifest.field_paths import Ordinals, format_route
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.problems import Place, Problem
-from archlint.plugin import Call, Check, Component, Consume, Element, Finding, Publish, Related, System
+from archlint.plugin import Call, Check, Component, Consume, Element, Finding, MismatchFinding, Publish, Related, System
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import Workspace
 lazy from archlint.engine.configuration.settings import SettingsOf
@@ -302,6 +302,8 @@ def _to_reported_finding(raised: Raised) -> ReportedFinding:
         limit=finding.limit,
         former_key=finding.former_key,
     )
+    if isinstance(finding, MismatchFinding):
+        reported = replace(reported, answer_line=finding.answer_line, hint=finding.hint)
     for configured in _configured_components(finding.at):
         reported = without_replaced_settings(reported, configured)
     return reported

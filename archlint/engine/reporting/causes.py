@@ -16,7 +16,7 @@ from archlint.common.phrases import abridged
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Cause, FindingRemark, RelatedPlace, ReportedFinding, Summary
 from archlint.manifest.field_paths import field_of, item_of, item_route, route_below
-from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic
+from archlint.plugin import Broker, Call, Component, Consume, Element, MismatchFinding, Publish, Severity, Topic
 from archlint.production.identity import KUBERNETES
 lazy from archlint.engine.findings.places import Located, concrete_path, route_of
 lazy from archlint.engine.registry.registry import is_built_in
@@ -28,6 +28,8 @@ _TARGET_CAUSE_PREFIX = "target."
 """Starts the causes that all callers of one dependency share. They pass from a repeat to its main finding."""
 _VALUE_CAUSE_PREFIX = "value."
 """Starts the causes that name a value which each component sets for itself, such as a runtime."""
+_MISMATCH_CAUSE = "live.mismatch"
+"""The cause that all differences between a live manifest and its deployment files share."""
 _SYSTEM_WIDE_FIELDS = frozenset({"failover.proven"})
 """Things that a team does for all components or for none. If they are unset, that is one gap."""
 _FALLBACK_FIELDS = frozenset({"settings", "limits", "ceilings", "calls", "to"})
@@ -55,6 +57,8 @@ def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
     check = raised.check
     finding = raised.finding
     system = finding.at.system.name
+    if isinstance(finding, MismatchFinding):
+        return ((system, _MISMATCH_CAUSE),)
     stated_cause = finding.caused_by
     causes: list[Cause] = (
         [(stated_cause.at.system.name, route_of(stated_cause.at, stated_cause.field))] if stated_cause else []
@@ -106,6 +110,11 @@ def causes_with_source_line(finding: ReportedFinding, file: str, place: Place) -
 def is_source_line_cause(cause: Cause) -> bool:
     """Return whether the key comes from `source_line_cause`, the only kind that ends with a number."""
     return isinstance(cause[-1], int)
+
+
+def is_mismatch(finding: ReportedFinding) -> bool:
+    """Return whether the finding is a difference between a live manifest and its deployment files."""
+    return (finding.system, _MISMATCH_CAUSE) in finding.causes
 
 
 def is_cause_of_target(cause: Cause) -> bool:

@@ -113,6 +113,7 @@ def _redact_finding(finding: ReportedFinding, hide: Hide, hide_in_fix: Hide, hid
         component=hide(finding.component),
         cause=hide(finding.cause),
         hint=hide_in_fix(finding.hint),
+        answer_line=finding.answer_line if hide_in_fix(finding.answer_line) == finding.answer_line else "",
         alternatives=tuple(_redact_alternative(way, hide_in_fix, hide_in_edit) for way in finding.alternatives),
         evidence=tuple(
             replace(row, text=hide(row.text), value=hide(row.value) if isinstance(row.value, str) else row.value)

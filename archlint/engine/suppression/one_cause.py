@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from archlint.engine.findings.priority import loses_stored_data, store_of
 from archlint.engine.findings.results import Cause, ReportedFinding
-from archlint.engine.reporting.causes import is_cause_of_target, is_source_line_cause, shared_value
+from archlint.engine.reporting.causes import is_cause_of_target, is_mismatch, is_source_line_cause, shared_value
 from archlint.engine.suppression.shared_values import names_all
 
 
@@ -68,6 +68,8 @@ def _ignore_extends_to(finding: ReportedFinding, accepted: ReportedFinding, caus
     if accepted.suppressed is None or accepted.suppressed.by != "inline" or cause not in accepted.causes:
         return False
     if (finding.system, finding.rule, finding.key) != (accepted.system, accepted.rule, accepted.key):
+        return False
+    if is_mismatch(finding):  # they are listed together, but each is a separate fact
         return False
     # Each component can change its own value, so an ignore covers the others only if it says so.
     if shared_value(cause):

@@ -8,6 +8,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest import shapes
 from archlint.manifest.field_paths import item_name
 from archlint.manifest.layering import index_of_item, naming_field
+from archlint.manifest.layers import MISREAD
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.origins import ORIGINS
 from archlint.manifest.text.problems import Path
@@ -80,6 +81,8 @@ def _merged(old: Any, new: Any, path: Path) -> Any:
         return fields | {key: _merged(fields.get(key), part, (*path, key)) for key, part in new_fields.items()}
     if isinstance(old, list) and isinstance(new, list) and path[-1] in EDGE_KEYS and old and new:
         return _merged_dependencies(old, new, path)
+    if isinstance(old, list) and isinstance(new, list) and path[-1] == MISREAD:
+        return [*old, *(route for route in new if route not in old)]
     raise ConflictError(path, old)
 
 
@@ -94,11 +97,16 @@ def _only_adds_version(old: str, new: str) -> bool:
 def _merged_dependencies(old: list[Any], new: list[Any], path: Path) -> list[Any]:
     """Merge two lists of dependencies by name. An answer such as `calls: [db]` never removes other calls."""
     items = list(old)
-    names = [item_name(item) for item in old]
     for item in new:
-        if item_name(item) in names:
-            index = names.index(item_name(item))
-            items[index] = _merged(items[index], item, (*path, index))
-        else:
+        index = next((index for index, other in enumerate(old) if _is_same_dependency(other, item)), None)
+        if index is None:
             items.append(item)
+        else:
+            items[index] = _merged(items[index], item, (*path, index))
     return items
+
+
+def _is_same_dependency(old: Any, new: Any) -> bool:
+    """Return whether both items are one dependency. A read and a write to the same target are two calls."""
+    accesses = {value_at(item, ("access",)) for item in (old, new)}
+    return item_name(old) == item_name(new) and accesses != {"read", "write"}

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from archlint.manifest.fast_path.plans import plan_at
 from archlint.manifest.fast_path.specs import can_read
 from archlint.manifest.field_paths import FieldPathError, format_route, parse_route
+from archlint.manifest.layers import DEPLOYED
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.overrides import REMOVE, OverrideError, parse_value, path_to_set
 from archlint.manifest.pasted.adding import ConflictError, with_answer
@@ -151,8 +152,10 @@ def _read_answer(line: PastedLine, manifest: Document, joined: Document) -> tupl
 
 def _added(path: Path, value: Any, manifest: Document, joined: Document) -> tuple[Document, Path]:
     """Return the manifest with the value in its tree, and the value's path there."""
+    overwrites = _resolves_mismatch(path, value, joined)
     try:
-        tree, written_path = with_answer(manifest.data, joined.data, path, long_form_at(path, value))
+        long_form = long_form_at(path, value)
+        tree, written_path = with_answer(manifest.data, joined.data, path, long_form, overwrites=overwrites)
     except ConflictError as conflict:
         if conflict.path[: len(path)] == path and (updated := _with_cited_number(path, value, manifest, joined)):
             return updated
@@ -160,6 +163,16 @@ def _added(path: Path, value: Any, manifest: Document, joined: Document) -> tupl
         reason = f"`{format_route(conflict.path, joined.data)}` is already set to `{existing}`"
         raise RejectionError(reason, _REMOVE_ONE, conflict.path) from None
     return replace(manifest, data=tree), written_path
+
+
+def _resolves_mismatch(path: Path, value: Any, joined: Document) -> bool:
+    """Return whether the value replaces one that has no effect: a name that no file has, or what a file overrides."""
+    if joined.layers is None:
+        return False
+    if any(path == (*orphan.path, DEPLOYED) for orphan in joined.layers.orphans):
+        return True
+    overridden = (copy for copy in joined.layers.copies if path == copy.path and copy.deployed)
+    return any(parse_value(path[-1], copy.deployed) == value for copy in overridden)
 
 
 def _with_cited_number(path: Path, value: Any, manifest: Document, joined: Document) -> tuple[Document, Path] | None:

@@ -26,7 +26,7 @@ def block(finding: ReportedFinding, sources: Sources, options: RenderOptions) ->
 
 def finding_lines(finding: ReportedFinding, sources: Sources, options: RenderOptions) -> Iterator[str]:
     """Yield the header, message, source line and advice of a finding."""
-    yield _header(finding, options)
+    yield header(finding, options)
     yield from paragraph(with_full_stop(finding.message), options)
     yield from _marked_line(finding, sources, options)
     if finding.edits:
@@ -74,7 +74,7 @@ def unproven_lines(findings: Sequence[ReportedFinding], options: RenderOptions) 
     return [*lines, ""] if lines else []
 
 
-def _header(finding: ReportedFinding, options: RenderOptions) -> str:
+def header(finding: ReportedFinding, options: RenderOptions) -> str:
     """Return the first line of a finding: place, severity, rule and name."""
     return f"{_place_and_title(finding.selector, finding, options)} {visible(finding.name)}{advice_mark(finding)}"
 

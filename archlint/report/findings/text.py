@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from msgspec import Struct
 
 from archlint.engine.exit_codes import fails_run
-from archlint.engine.reporting.causes import distinct_findings
+from archlint.engine.reporting.causes import distinct_findings, is_mismatch
 from archlint.plugin import INFO
 from archlint.report.findings.block import block, unproven_lines
 from archlint.report.findings.excerpt import Sources
@@ -30,6 +30,7 @@ lazy from archlint.engine.findings.results import Report, ReportedFinding
 lazy from archlint.report import RenderOptions
 lazy from archlint.report.findings.core_risks import worst_core_risks
 lazy from archlint.report.findings.fix_choices import choices_of
+lazy from archlint.report.findings.mismatches import mismatch_block
 lazy from archlint.report.findings.notes import grounds
 lazy from archlint.report.findings.question_choice import ROOM, ShownQuestions, choose_questions
 lazy from archlint.report.findings.questions import question_lines
@@ -64,9 +65,13 @@ class _Selection(Struct, frozen=True):
 
 def render(report: Report, options: RenderOptions) -> str:
     """Return the default report: header, manifest errors, findings, questions and verdict."""
-    errors, findings = _split_errors(report.findings)
+    errors, findings = _split_errors([finding for finding in report.findings if not is_mismatch(finding)])
     sources = Sources(report.sources)
     error_lines = [line for error in errors for line in block(error, sources, options)]
+    # Mismatches come before the risks, which may change once they are resolved.
+    for mismatch in distinct_findings(filter(is_mismatch, report.findings)):
+        errors.append(mismatch)
+        error_lines += mismatch_block(mismatch, options)
     unproven = unproven_lines([finding for finding in findings if finding.unproven], options)
     ranked = rank_findings(finding for finding in findings if not finding.unproven)
     preferred = _select(report, ranked, _MOST_WHOLE, options)

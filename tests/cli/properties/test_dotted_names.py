@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from archlint.cli.editing.lsp import _request_for
+from archlint.cli.editing.requests import request_of_check
 from archlint.editing.project import Project
 from archlint.manifest.field_paths import key_route
 from archlint.manifest.text.reader import read
@@ -195,7 +195,7 @@ def test_the_editor_shows_and_renames_the_same():
     results = []
     for suffix in SUFFIXES:
         write(renamed(SHOP, suffix))
-        project = Project(_request_for((str(Path.cwd()),)))
+        project = Project(request_of_check((str(Path.cwd()),)))
         file = project.report.findings[0].file
         symbol = project.name_at(file, project.text(file).index(f"db{suffix}")).symbol
         hover = [line.replace(suffix, "") for line in project.hover(symbol)]

@@ -1,0 +1,196 @@
+"""Suggests which deployed component a manifest means by a name that the deployment files don't have."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from difflib import get_close_matches
+from typing import Any
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from archlint.common.name_words import words_of_name
+from archlint.engine.live.doubts import outside_production
+from archlint.importers.drafting.technologies import is_known_tool
+from archlint.importers.importing import Imported
+from archlint.knowledge.catalogue import Catalogue
+from archlint.manifest.layers import Orphan
+from archlint.manifest.matching import Matching, components_of
+from archlint.manifest.references import references
+from archlint.manifest.text.problems import Path
+from archlint.manifest.text.tree import value_at
+
+_STORES = ("datastores", "caches", "brokers")
+_PRODUCTION_WORDS = frozenset({"prod", "production"})
+_MAX_SUGGESTED = 3
+_MAX_UNRELATED = 10
+"""Among more components than this, those that only have the right section aren't worth naming."""
+
+
+class _Candidate(Struct, frozen=True):
+    """A component of the manifest or of the draft, with what shows whether two are the same."""
+
+    name: str
+    section: str
+    words: tuple[str, ...]
+    lineage: tuple[str, ...]
+    """Its technology and those that it is a variant of; empty if that is unknown."""
+
+    @property
+    def is_store(self) -> bool:
+        return self.section in _STORES
+
+    def has_name_of(self, other: _Candidate) -> bool:
+        return f"-{'-'.join(other.words)}-" in f"-{'-'.join(self.words)}-"
+
+    def has_technology_of(self, other: _Candidate) -> bool:
+        return not set(self.lineage).isdisjoint(other.lineage)
+
+    def may_be(self, other: _Candidate) -> bool:
+        """Return whether both are workloads, or both are stores whose technologies don't differ."""
+        if self.is_store and other.is_store:
+            return not self.lineage or not other.lineage or self.has_technology_of(other)
+        return self.is_store == other.is_store
+
+
+def with_suggestions(stated: dict[str, Any], matching: Matching, imported: Imported) -> tuple[Orphan, ...]:
+    """Return the manifest's unmatched components, each with the deployed ones that it may be."""
+    suggester = _Suggester(stated, matching, imported)
+    matches = {orphan.path: suggester.matches(orphan.path) for orphan in matching.orphans if not orphan.is_left_out}
+    certain = _one_to_one(matches)
+    # Two lines that name the same workload couldn't both be pasted.
+    taken = set(certain.values())
+    orphans = []
+    for orphan in matching.orphans:
+        if name := certain.get(orphan.path):
+            orphans.append(replace(orphan, near=(name,), likely=name, is_certain=True))
+            continue
+        similar = [*matches.get(orphan.path, ()), *suggester.similar(orphan.path)]
+        likely = next((name for name in similar if name not in taken), "")
+        taken.add(likely)
+        names = dict.fromkeys(filter(None, (likely, *similar, *suggester.remote(orphan.path))))
+        near = [name for name in names if name not in certain.values()]
+        orphans.append(replace(orphan, near=tuple(near[:_MAX_SUGGESTED]), likely=likely))
+    return tuple(orphans)
+
+
+def _one_to_one(matches: Mapping[Path, Sequence[str]]) -> dict[Path, str]:
+    """Return the name of each component that has only one match left, unless it is also another's only one."""
+    pairs: dict[Path, str] = {}
+    while True:
+        left = {path: set(names).difference(pairs.values()) for path, names in matches.items() if path not in pairs}
+        single = {path: names.pop() for path, names in left.items() if len(names) == 1}
+        claims = Counter(single.values())
+        found = {path: name for path, name in single.items() if claims[name] == 1}
+        if not found:
+            return pairs
+        pairs |= found
+
+
+class _Suggester:
+    """Compares the unmatched components of a manifest with the unmatched ones of its draft."""
+
+    def __init__(self, stated: dict[str, Any], matching: Matching, imported: Imported) -> None:
+        self._catalogue = Catalogue()
+        self._linked = set(matching.names)
+        self._neutral_words = _PRODUCTION_WORDS.union(_words(stated["system"]["name"]))
+        self._orphans = {
+            orphan.path: self._candidate(orphan.name, str(orphan.path[0]), value_at(stated, orphan.path))
+            for orphan in matching.orphans
+        }
+        draft = imported.loaded.document.data or {}
+        names = set(matching.unmatched) - outside_production(imported)
+        self._drafted = [
+            self._candidate(name, section, fields)
+            for section, name, fields in components_of(draft)
+            if name in names and section not in ("clients", "externals")
+        ]
+        images = {program.component: program.image for program in imported.production.programs}
+        self._tools = {name for name in names if is_known_tool(name, images.get(name, ""))}
+        self._links = {
+            (str(path[1]), text.partition("/")[0])
+            for kind, path, text in references(draft)
+            if kind == "component" and path[0] in ("services", "jobs")
+        }
+        self._named = {path: self._with_name_of(orphan) for path, orphan in self._orphans.items()}
+
+    def _candidate(self, name: str, section: str, fields: Mapping[str, Any]) -> _Candidate:
+        technology = fields.get("technology") or self._catalogue.resolve(name)
+        is_known = technology and self._catalogue.resolve(technology)
+        lineage = self._catalogue.running(technology, fields.get("mode")).lineage if is_known else ()
+        return _Candidate(name, section, _words(name), lineage)
+
+    def _options(self, orphan: _Candidate) -> list[_Candidate]:
+        """Return the drafted components of the right kind. A platform's tools only count for such a tool."""
+        is_tool = is_known_tool(orphan.name, "")
+        return [part for part in self._drafted if part.may_be(orphan) and (is_tool or part.name not in self._tools)]
+
+    def _with_name_of(self, orphan: _Candidate) -> list[_Candidate]:
+        return [
+            part
+            for part in self._options(orphan)
+            if part.has_name_of(orphan) and (part.is_store or part.section == orphan.section)
+        ]
+
+    def matches(self, path: Path) -> list[str]:
+        """Return the components that have its name in theirs, and the stores of its technology, the best first."""
+        orphan = self._orphans[path]
+        stores = [part for part in self._options(orphan) if part.is_store and part.has_technology_of(orphan)]
+        for parts in (self._named[path], stores):
+            if own := [part for part in parts if not self._is_of_another_application(part, path)]:
+                return self._best_first(own, path)
+        return []
+
+    def similar(self, path: Path) -> list[str]:
+        """Return the components whose name resembles its own, or that have its technology."""
+        orphan = self._orphans[path]
+        options = [part for part in self._options(orphan) if not self._is_of_another_application(part, path)]
+        close = get_close_matches(orphan.name, [part.name for part in options], _MAX_SUGGESTED, cutoff=0.75)
+        name = "".join(orphan.words)
+        parts = [
+            part
+            for part in options
+            if part.name in close or name in "".join(part.words) or part.has_technology_of(orphan)
+        ]
+        return self._best_first(parts, path)
+
+    def remote(self, path: Path) -> list[str]:
+        """Return the last resorts: namesakes in other applications, or else the few components of its section."""
+        orphan = self._orphans[path]
+        if self._named[path] or self.similar(path):
+            return self._best_first(self._named[path], path)
+        names = [part.name for part in self._options(orphan) if part.section == orphan.section]
+        link_counts = Counter(name for link in self._links for name in link)
+        return sorted(names, key=lambda name: -link_counts[name]) if len(names) <= _MAX_UNRELATED else []
+
+    def _best_first(self, parts: Sequence[_Candidate], path: Path) -> list[str]:
+        """Return the names, first those that share words with the system and its other components."""
+        own_words = self._neutral_words.union(*map(_words, self._linked)) - set(self._orphans[path].words)
+        ranked = sorted(parts, key=lambda part: (-len(own_words.intersection(part.words)), len(part.name)))
+        return [part.name for part in ranked]
+
+    def _is_of_another_application(self, part: _Candidate, path: Path) -> bool:
+        """Return whether the component belongs with workloads that the manifest doesn't mention.
+
+        For example, only `keycloak` uses `keycloak-postgresql`, and `sentry-worker` runs beside `sentry-relay`.
+        """
+        siblings = self._linked | {
+            candidate.name for other, candidates in self._named.items() if other != path for candidate in candidates
+        }
+        if not siblings:
+            return False
+        users = {user for user, target in self._links if target == part.name}
+        if part.is_store and users:
+            return users.isdisjoint(siblings)
+        prefix = part.words[:1]
+        if self._neutral_words.issuperset(prefix) or prefix == self._orphans[path].words[:1]:
+            return False
+        if any(_words(name)[:1] == prefix for name in siblings - {part.name}):
+            return False
+        return any(other.words[:1] == prefix and not other.is_store for other in self._drafted if other is not part)
+
+
+def _words(name: str) -> tuple[str, ...]:
+    """Return the words of a name without a final s, so that `workers` matches `worker`."""
+    return tuple(word.removesuffix("s") for word in words_of_name(name, digits="attach"))
