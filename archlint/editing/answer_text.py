@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Any
@@ -9,7 +10,7 @@ from typing import Any
 from archlint.editing import values
 from archlint.editing.comment_edits import comment_above, comment_after
 from archlint.editing.edits import Edit, edited
-from archlint.editing.insertion import Insertions
+from archlint.editing.insertion import Insertions, indent_step
 from archlint.editing.live_values import changes
 from archlint.editing.merging import MergeError
 from archlint.importers.drafting.data import FinishedDraft
@@ -20,9 +21,11 @@ from archlint.manifest.text.literals import as_typed
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.short_forms import long_form_at
+from archlint.manifest.text.spans import lines_with_ends, newline_of
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
 from archlint.manifest.text.writing import as_json, flow
 
+_ANCHOR = re.compile(r"&[^\s,\[\]{}]{1,200}")
 _UNSAFE = "it can't be moved without changing or losing something else"
 
 
@@ -67,8 +70,36 @@ def _made_editable(document: Document, paths: Collection[Path]) -> Document:
     """Expand the aliases and short forms on these paths, so that fields can be added. The data doesn't change."""
     for length in range(1, max(map(len, paths), default=0) + 1):
         holders = dict.fromkeys(path[:length] for path in paths if len(path) >= length)
+        document = _edited(document, [edit for path in holders for edit in _anchor_moves(document, path)])
         document = _edited(document, list(_expansions(document, holders)))
     return document
+
+
+def _anchor_moves(document: Document, path: Path) -> Iterator[Edit]:
+    """Yield edits that put a mapping with an anchor in use under `<<`, so that its aliases don't get its new fields."""
+    spans = document.spans
+    node = spans.node(path)
+    holder = spans.node(path[:-1])
+    if node is None or holder is None or node not in spans.nodes.targets.values():
+        return
+    anchor = _ANCHOR.match(document.text, spans.nodes.starts[node])
+    if anchor is None or node not in spans.nodes.mappings or node != _child(document, holder, path[-1]):
+        return
+    start, end = spans.extent(node)
+    if document.text[start] == "{":
+        yield Edit(document.name, anchor.start(), anchor.start(), "{<<: ")
+        yield Edit(document.name, end, end, "}")
+        return
+    first_line, column = spans.lines.position(start)
+    anchor_line, _ = spans.lines.position(anchor.start())
+    if first_line == anchor_line:
+        return
+    below = spans.lines.begin(anchor_line + 1)
+    merge_line = f"{' ' * (column - 1)}<<: {anchor[0]}{newline_of(document.text, start)}"
+    lines = lines_with_ends(document.text[below:end])
+    indented = "".join(indent_step(document) + line if line.strip() else line for line in lines)
+    yield Edit(document.name, len(document.text[: anchor.start()].rstrip(" ")), anchor.end(), "")
+    yield Edit(document.name, below, end, merge_line + indented)
 
 
 def _expansions(document: Document, paths: Iterable[Path]) -> Iterator[Edit]:

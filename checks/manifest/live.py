@@ -132,7 +132,8 @@ def not_deployed(system: System, analyses: Analyses) -> Iterator[Finding]:
           shop-web: {image: shop/web:1.4}
     """
     layers = _layers(system)
-    unread = (f"no unread file deploys it: {first_few(layers.unread, _MAX_NAMED_FILES)}",) if layers.unread else ()
+    unread_files = first_few(list(dict.fromkeys(layers.unread)), _MAX_NAMED_FILES) if layers.unread else ""
+    unread = (f"it isn't in the files that weren't read ({unread_files})",) if unread_files else ()
     for orphan in layers.orphans:
         similar = f". It may be {listed_names(orphan.near, 'or')}" if orphan.near else ""
         line = "" if orphan.is_left_out else orphan.line
@@ -145,7 +146,7 @@ def not_deployed(system: System, analyses: Analyses) -> Iterator[Finding]:
             remedy=_paste(line) if line else "Remove the entry, or rename it to match the deployment files.",
             answer_line=line,
             hint=_IF_NAME_IS_WRONG if line else "",
-            also_assumes=unread,
+            also_assumes=() if orphan.likely else unread,
         )
 
 

@@ -109,12 +109,7 @@ def _describe_removal(removal: Removal) -> Iterator[str]:
     if removal.before == removal.after:
         return
     yield f"removed {removal.what} from {removal.before.name}:"
-    yield from changed_lines(removal.before, removal.after)
-
-
-def changed_lines(before: Source, after: Source) -> Iterator[str]:
-    """Yield each removed and each added line of a file that has changed, without credentials."""
-    diff = diff_lines(before.name, _text_of(before), _text_of(after))
+    diff = diff_lines(removal.before.name, _text_of(removal.before), _text_of(removal.after))
     _, _, *lines = diff  # skip the two header lines
     for line in lines:
         if line.startswith(("-", "+")) and (text := line[1:].partition("\n")[0].strip()):

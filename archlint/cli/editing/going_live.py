@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Sequence
+import re
+from collections.abc import Callable, Iterator
+from difflib import SequenceMatcher
 
-from archlint.cli.editing.fixing import changed_lines
 from archlint.cli.editing.requests import request_of_check
 from archlint.cli.editing.writing import save_edits
 from archlint.cli.output import options_for_terminal, show_notes, to_stdout
@@ -22,8 +23,11 @@ from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.live_manifests import is_live
 from archlint.files.shell import shell_words
 from archlint.manifest.layers import FROM
+from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.decoding import decode_text
-from archlint.manifest.text.reader import read
+from archlint.manifest.text.problems import Path
+from archlint.manifest.text.reader import Document, read
+from archlint.manifest.text.spans import lines_with_ends
 from archlint.report import RenderOptions
 from archlint.report.findings.mismatches import mismatch_block
 from archlint.report.style import visible
@@ -88,10 +92,37 @@ def _declared_from(source: Source) -> FromValue | None:
     return data.get(FROM) if data else None
 
 
-def _changes(before: Source, after: Source) -> Sequence[str]:
+def _changes(before: Source, after: Source) -> Iterator[str]:
+    """Yield each removed and each added line, below the first line of the component that it is in."""
     if before == after:
-        return [f"{before.name} is already live"]
-    return [f"{after.name} now reads your deployment files on every run:", *changed_lines(before, after)]
+        yield f"{before.name} is already live"
+        return
+    yield f"{after.name} now reads your deployment files on every run:"
+    old = read(before.content, before.name)
+    new = read(after.content, after.name)
+    shown: set[Path] = set()
+    for mark, document, number in _changed_lines(old, new):
+        component = (document.spans.path_on(number) or ())[:2]
+        place = document.spans.key_place(component) if len(component) == 2 else None
+        if place and place.line != number and component not in shown:
+            yield f"    {_line(document, place.line)}"
+        shown.add(component)
+        if line := _line(document, number):
+            yield f"  {mark} {line}"
+
+
+def _changed_lines(old: Document, new: Document) -> Iterator[tuple[str, Document, int]]:
+    matcher = SequenceMatcher(None, lines_with_ends(old.text), lines_with_ends(new.text), autojunk=False)
+    for tag, old_start, old_end, new_start, new_end in matcher.get_opcodes():
+        if tag != "equal":
+            yield from (("-", old, index + 1) for index in range(old_start, old_end))
+            yield from (("+", new, index + 1) for index in range(new_start, new_end))
+
+
+def _line(document: Document, number: int) -> str:
+    lines = document.spans.lines
+    text = document.text[lines.begin(number) :]
+    return without_credentials(re.split(r"[\r\n]", text, maxsplit=1)[0].rstrip())
 
 
 def _folder_of(name: str) -> str:

@@ -108,12 +108,11 @@ class _Suggester:
         ]
         images = {program.component: program.image for program in imported.production.programs}
         self._tools = {name for name in names if is_known_tool(name, images.get(name, ""))}
-        self._links = {
-            (str(path[1]), text.partition("/")[0])
-            for kind, path, text in references(draft)
-            if kind == "component" and path[0] in ("services", "jobs")
-        }
+        self._links = _links_in(draft)
+        drafted_names = {name: drafted for drafted, name in matching.names.items()}
+        self._declared_links = {(drafted_names.get(user), target) for user, target in _links_in(stated)}
         self._named = {path: self._with_name_of(orphan) for path, orphan in self._orphans.items()}
+        self._resembling = {path: self._with_similar_name(orphan) for path, orphan in self._orphans.items()}
 
     def _candidate(self, name: str, section: str, fields: Mapping[str, Any]) -> _Candidate:
         technology = fields.get("technology") or self._catalogue.resolve(name)
@@ -133,6 +132,11 @@ class _Suggester:
             if part.has_name_of(orphan) and (part.is_store or part.section == orphan.section)
         ]
 
+    def _with_similar_name(self, orphan: _Candidate) -> list[_Candidate]:
+        options = self._options(orphan)
+        close = get_close_matches(orphan.name, [part.name for part in options], _MAX_SUGGESTED, cutoff=0.75)
+        return [part for part in options if part.name in close or "".join(orphan.words) in "".join(part.words)]
+
     def matches(self, path: Path) -> list[str]:
         """Return the components that have its name in theirs, and the stores of its technology, the best first."""
         orphan = self._orphans[path]
@@ -143,17 +147,13 @@ class _Suggester:
         return []
 
     def similar(self, path: Path) -> list[str]:
-        """Return the components whose name resembles its own, or that have its technology."""
+        """Return the components whose name resembles its own, that have its technology, or that its callers use."""
         orphan = self._orphans[path]
         options = [part for part in self._options(orphan) if not self._is_of_another_application(part, path)]
-        close = get_close_matches(orphan.name, [part.name for part in options], _MAX_SUGGESTED, cutoff=0.75)
-        name = "".join(orphan.words)
-        parts = [
-            part
-            for part in options
-            if part.name in close or name in "".join(part.words) or part.has_technology_of(orphan)
-        ]
-        return self._best_first(parts, path)
+        parts = [part for part in options if part in self._resembling[path] or part.has_technology_of(orphan)]
+        callers = {user for user, target in self._declared_links if target == path[1]}
+        used = {target for user, target in self._links if user in callers}
+        return self._best_first(parts or [part for part in options if part.name in used], path)
 
     def remote(self, path: Path) -> list[str]:
         """Return the last resorts: namesakes in other applications, or else the few components of its section."""
@@ -162,7 +162,8 @@ class _Suggester:
             return self._best_first(self._named[path], path)
         names = [part.name for part in self._options(orphan) if part.section == orphan.section]
         link_counts = Counter(name for link in self._links for name in link)
-        return sorted(names, key=lambda name: -link_counts[name]) if len(names) <= _MAX_UNRELATED else []
+        names = sorted(filter(link_counts.get, names), key=lambda name: -link_counts[name]) or names
+        return names if len(names) <= _MAX_UNRELATED else []
 
     def _best_first(self, parts: Sequence[_Candidate], path: Path) -> list[str]:
         """Return the names, first those that share words with the system and its other components."""
@@ -175,20 +176,31 @@ class _Suggester:
 
         For example, only `keycloak` uses `keycloak-postgresql`, and `sentry-worker` runs beside `sentry-relay`.
         """
-        siblings = self._linked | {
-            candidate.name for other, candidates in self._named.items() if other != path for candidate in candidates
-        }
-        if not siblings:
+        others = (parts for other, parts in self._resembling.items() if other != path)
+        siblings = self._linked.union(other.name for parts in others for other in parts) - {part.name}
+        family = _family(part.name)
+        own_families = {_family(name) for name in (*siblings, self._orphans[path].name)} | self._neutral_words
+        if not siblings or family in own_families:
             return False
         users = {user for user, target in self._links if target == part.name}
         if part.is_store and users:
             return users.isdisjoint(siblings)
-        prefix = part.words[:1]
-        if self._neutral_words.issuperset(prefix) or prefix == self._orphans[path].words[:1]:
-            return False
-        if any(_words(name)[:1] == prefix for name in siblings - {part.name}):
-            return False
-        return any(other.words[:1] == prefix and not other.is_store for other in self._drafted if other is not part)
+        workloads = (other for other in self._drafted if other != part and not other.is_store)
+        return any(_family(other.name) == family for other in workloads)
+
+
+def _links_in(data: dict[str, Any]) -> set[tuple[str, str]]:
+    """Return the name of each workload, paired with that of each component that it refers to."""
+    return {
+        (str(path[1]), text.partition("/")[0])
+        for kind, path, text in references(data)
+        if kind == "component" and path[0] in ("services", "jobs")
+    }
+
+
+def _family(name: str) -> str:
+    """Return the word that the parts of one application start with, such as `sentry` in `prod-sentry-worker`."""
+    return next((word for word in _words(name) if word not in _PRODUCTION_WORDS), "")
 
 
 def _words(name: str) -> tuple[str, ...]:

@@ -11,8 +11,10 @@ from archlint.analysis.load.instances import zones
 from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.technology import MODEL_TIMEOUT, asks_a_model, known_technology
 from archlint.analysis.values import Known
+from archlint.manifest.text.tree import value_at
 from archlint.plugin import quantity
 from archlint.system.elements import Component, Element, Path, System, stated
+lazy from archlint.knowledge.technology import Technology
 
 _UNITS_BY_ENDING = {"/s": "/s", "%": "fraction", "B": "B", "s": "s", "m": "s", "h": "s", "d": "s"}
 _MAX_ZONES = 3
@@ -65,7 +67,7 @@ def example_at(system: System, path: Path, example: str) -> str:
     if path[0] == "transactions" and path[-1] == "state":
         return next(iter(system.datastores), _ANY_NAME)
     if path[-2:] == ("fallback", "to"):
-        return _ANY_NAME
+        return _stand_in(system, path)
     element = _element_at(system, path)
     if element is None:
         return example
@@ -100,11 +102,32 @@ def _component_example(component: Component, field: str, example: str) -> str:
         return f"{{min_available: {instances - 1}}}"
     if field == "depends_on":
         targets = (target.host for edge in component.outgoing for target in edge.targets)
-        name = next((target.name for target in targets if target.system is component.system), _ANY_NAME)
+        name = next((target.name for target in targets if target.system is component.system), None)
+        name = name or next((other for other in component.system.components if other != component.name), _ANY_NAME)
         return f"[{{on: {name}, phase: startup}}]"
     if field == "technology" and (technology := known_technology(component)):
-        return example if example.startswith(f"{technology.slug}@") else f"{technology.slug}@VERSION"
+        return example if example.startswith(f"{technology.slug}@") else f"{technology.slug}@{_version(technology)}"
     return example
+
+
+def _version(technology: Technology) -> str:
+    """Return the newest version at which the technology's known limits or defaults change."""
+    facts = (*technology.defaults, *technology.limits)
+    ranges = [*(fact.condition.versions for fact in facts), *technology.modes.values()]
+    bounds = (bound for versions in ranges if versions for bound in versions.bounds)
+    return max(bounds, key=lambda bound: list(map(int, bound.split("."))), default="1")
+
+
+def _stand_in(system: System, path: Path) -> str:
+    """Return a component that the link at the path could fall back to: a topic for a queue, or one like its target."""
+    link = path[:-2]
+    if value_at(system.document.data, (*path[:-1], "use")) == "queue" and system.topics:
+        return next(iter(system.topics))
+    edges = (edge for edge in system.dependencies if edge.item.path == link)
+    targets = [target for edge in edges for target in edge.targets]
+    sections = {target.path[0] for target in targets}
+    others = [part for part in system.components.values() if part.name != path[1] and part not in targets]
+    return max(others, key=lambda part: part.path[0] in sections).name if others else _ANY_NAME
 
 
 def _instances(component: Component) -> int | None:

@@ -31,7 +31,7 @@ from archlint.engine.questions.wording import question_at, route_pattern, stated
 from archlint.engine.running.subjects import subjects_of
 from archlint.knowledge.questions import FieldQuestion, OrdinaryAnswer, field_questions, ordinary_answers
 from archlint.manifest.absent import present
-from archlint.manifest.field_paths import FieldPathError, field_keys, first_key, parse_route, resolve
+from archlint.manifest.field_paths import FieldPathError, field_keys, first_key, format_route, parse_route, resolve
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.plugin import Check, Trait
@@ -51,7 +51,7 @@ from archlint.system.elements import (
 lazy from archlint.analysis.analyses import Analyses
 lazy from archlint.engine.live.joining import JoinedManifest
 lazy from archlint.engine.questions.deadlines import questions_on_deadlines
-lazy from archlint.engine.questions.missing_users import MissingUser, missing_users, missing_users_of
+lazy from archlint.engine.questions.missing_users import MissingUser, likely_user, missing_users, missing_users_of
 lazy from archlint.engine.questions.plans import questions_on_plans
 lazy from archlint.engine.questions.scheduled_tasks import likely_schedulers
 
@@ -72,7 +72,7 @@ _CALLER = FieldQuestion(
     harm=3,
     when=2,
     who="code",
-    explanation="Replace CALLER with its name.",
+    explanation="Change the caller if needed.",
 )
 _CALLEES = FieldQuestion(
     kind="callees",
@@ -292,7 +292,11 @@ class GapFinder:
         question = question_at(
             self._system, callee.path, words, reach=1, codes=self._codes_of_unused, count=len(self._unused)
         )
-        line = AnswerLine("services.CALLER.calls", words.example, words.explanation)
+        if caller := likely_user(callee):
+            route = format_route((*caller.path, "calls"), self._system.document.data)
+            line = AnswerLine(route, words.example, words.explanation)
+        else:
+            line = AnswerLine(question.path, explanation="Add its caller under `services`, or remove it.")
         question = replace(question, answer_lines=(line,), at_stake=_UNTIL_DECLARED)
         return MissedFieldQuestion(words.kind, question, _weight(words, reach=1))
 
@@ -584,10 +588,11 @@ class GapFinder:
         return replace(question, at_stake=at_stake, in_short=at_stake, is_general=is_general)
 
     def _likely_entry(self) -> str:
-        """Return the name of the service with the most dependencies that no other service calls, or a placeholder."""
+        """Return the name of the service with the most dependencies that no other service calls, or else of any component."""
         services = filter(self._scope.includes, self._system.services.values())
         entry = max(filter(_may_be_entry, services), key=lambda service: len(service.outgoing), default=None)
-        return "SERVICE" if entry is None else entry.name
+        names = (*self._system.services, *self._system.components, "SERVICE")
+        return names[0] if entry is None else entry.name
 
 
 def _timed_consumers(elements: Iterable[Element]) -> list[Component]:

@@ -93,7 +93,6 @@ class MissingUser(Struct, frozen=True):
             return _question_on_duplicates(self.shown, self.component, codes)
         role = self.role
         entry = role.entry.format(name=self.component.name)
-        line = AnswerLine(f"services.SERVICE.{role.links}", f"[{entry}]", f"Replace SERVICE with the {role.name}.")
         stake = f"archlint can't check a {role.name} until it is declared under `{role.links}`."
         words = FieldQuestion(
             role.name, role.question, "code or access policies", role.example, stake, harm=3, when=4, who="code"
@@ -101,7 +100,29 @@ class MissingUser(Struct, frozen=True):
         path = (*self.component.path, *role.field.split("."))
         question = question_at(self.component.system, path, words, reach=2, codes=codes)
         otherwise = self.answer_for_nobody
+        user = likely_user(self.component)
+        if user is None:  # there is no service to name
+            line = AnswerLine(question.path, role.example)
+            return replace(question, answer_lines=(line,), in_short=stake, at_stake=stake)
+        route = format_route((*user.path, role.links), user.system.document.data)
+        line = AnswerLine(route, f"[{entry}]", "Change the service if needed.")
         return replace(question, answer_lines=(line,), in_short=otherwise, at_stake=f"{stake} {otherwise}")
+
+
+def likely_user(component: Component) -> Service | None:
+    """Return the service to name in an example of who uses the component, or None if there is no other service."""
+    users = {edge.source for edge in (*component.incoming, *component.host.incoming)}
+    dependencies = {target for edge in component.outgoing for target in edge.targets}
+    name = set(words_of_name(component.name))
+
+    def rank(service: Service) -> tuple[bool, ...]:
+        shares_word = not name.isdisjoint(words_of_name(service.name))
+        uses_stores = any(isinstance(target, Datastore) for edge in service.outgoing for target in edge.targets)
+        return service not in dependencies, service in users, shares_word, uses_stores, bool(service.entered_by)
+
+    return max(
+        (service for service in component.system.services.values() if service is not component), key=rank, default=None
+    )
 
 
 def _question_on_duplicates(consumer: Service, topic: Component, codes: Sequence[str]) -> Question:

@@ -296,8 +296,11 @@ def _needs_quotes(path: Path, manifest: Document) -> bool:
 
 
 def _reject_if_inside_anchor(path: Path, manifest: Document) -> None:
-    """Reject a path that leads into an anchor in use, because its aliases would get the answer too."""
-    anchors = set(manifest.spans.nodes.targets.values())
+    """Reject a path that leads into a list or value that is an anchor in use: its aliases would get the answer too.
+
+    A mapping can keep its anchor under `<<`.
+    """
+    anchors = set(manifest.spans.nodes.targets.values()).difference(manifest.spans.nodes.mappings)
     for length in range(1, len(path) + 1):
         holder = path[:length]
         if manifest.spans.node(holder) in anchors:
@@ -312,7 +315,9 @@ def _reject_overruled(answers: Mapping[PastedLine, PastedAnswer], before: Docume
     assert after.layers is not None
     # A copy is a field that both the manifest and the deployment files set.
     known = {copy.written for copy in before.layers.copies}
-    new_copies = [copy for copy in after.layers.copies if copy.written not in known]
+    # A link to a workload is still right if it shows that other values differ.
+    linked = {answer.path[:2] for answer in answers.values() if answer.path[2:] == (DEPLOYED,)}
+    new_copies = [copy for copy in after.layers.copies if copy.written not in known and copy.path[:2] not in linked]
     for copy in new_copies:
         if not copy.is_same:
             reason = f"the deployment files already set `{copy.field}` to {copy.drafted}"
