@@ -130,10 +130,8 @@ def _child(document: Document, holder: int, step: str | int) -> int | None:
     if isinstance(step, int):
         return document.spans.children(holder)[step]
     key = document.spans.first_key(holder, step)
-    # A key outside the mapping's own nodes was merged in by `<<`.
-    if key is None or not holder < key < document.spans.nodes.after(holder):
-        return None
-    return key + 1  # a value's node follows its key's
+    # A value's node follows its key's. If it isn't the mapping's own child, it was merged in by `<<`.
+    return key + 1 if key is not None and key + 1 in document.spans.children(holder) else None
 
 
 def _comment_edits(document: Document, answers: Sequence[PastedAnswer]) -> Iterator[Edit]:

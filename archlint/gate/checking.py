@@ -66,6 +66,9 @@ def check_revisions(
     base = check_snapshot(base_sources, base_request, admission.learn)
     documented_sources = manifests.base_with_head_facts(base_request.tree)
     documented_base = check_copy(documented_sources, base_request) or base
+    if workloads := manifests.newly_linked(documented_base.drafts):
+        documented_sources = manifests.base_with_head_facts(base_request.tree, workloads=workloads)
+        documented_base = check_copy(documented_sources, base_request) or documented_base
 
     # 2. Choose the base for computing added load. Other systems' declared loads don't include a first manifest's calls.
     adds_manifest = len(documented_base.sources) > len(base_sources)
@@ -104,7 +107,7 @@ def check_revisions(
     added_components = documented_base.orphans - base.orphans - head.orphans
     added_links = set() if documented_base is base else head.drafted_links - documented_base.drafted_links
     if added_components or added_links:
-        documented_sources = manifests.base_with_head_facts(base_request.tree, added_components, added_links)
+        documented_sources = manifests.base_with_head_facts(base_request.tree, added_components, added_links, workloads)
         documented_base = check_copy(documented_sources, base_request) or base
 
     # 5. Newly measured values describe production as it already was, so add them to the documented base.

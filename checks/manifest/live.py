@@ -9,7 +9,7 @@ from archlint.plugin import WARNING, Finding, Iterator, MismatchFinding, NotAppl
 lazy from archlint.system.elements import Layers
 
 _MAX_NAMED_FILES = 2
-_IF_VALUE_IS_RIGHT = "If the manifest's value is the right one, change the deployment file instead."
+_IF_VALUE_IS_RIGHT = "A deployment file takes precedence, so if the manifest's value is right, change that file."
 _IF_NAME_IS_WRONG = (
     "`deployed` is a name from `archlint import auto .`, or `elsewhere` for what a remote chart, an operator or "
     "another repository provides."
@@ -76,7 +76,7 @@ def copy_differs(system: System, analyses: Analyses) -> Iterator[Finding]:
             source = layers.places.get(copy.by, "a deployment file")
             yield MismatchFinding(
                 at=holder_of(system, copy.path),
-                message=f"{statement}, but {source} says {deployed_value}, which takes precedence",
+                message=f"{statement}, but {source} says {deployed_value}",
                 summary=f"'{component_name}' differs from its deployment file",
                 remedy=f"{_paste(copy.line) if copy.line else 'Remove the value from the manifest.'} "
                 f"If archlint misread the file, add `misread: [{copy.misread}]`.",

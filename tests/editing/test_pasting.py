@@ -170,7 +170,6 @@ def test_question_text_becomes_comments():
     [
         ("datastores.db.technology: mysql@8", "`postgresql`"),
         ("datastores.log.backup.every: 1d", "`none`"),
-        ("datastores.log.nodes: 3", "anchor"),
         ("datastores.db.bakup: none", "`backup`"),
         ("datastores.dbb.backup: none", "`db`"),
         ("datastore.db.backup: none", "`datastores`"),
@@ -191,6 +190,36 @@ def test_a_rejected_answer_stays_and_the_others_are_recorded(line, named, indent
     assert named in problem.message
     assert fixed(alone) == alone
     assert fixed(alone + indent + NODES) == f"{ANSWERED}{more}{line}\n"
+
+
+@pytest.mark.parametrize(
+    "log",
+    ["&log {backup: {every: 1d}}", "&log  # audited\n    # daily\n    backup:\n      every: 1d  # at night"],
+    ids=["braces", "block"],
+)
+@pytest.mark.parametrize("alias", ["*log", "{<<: *log}"])
+def test_an_answer_in_an_anchor_does_not_reach_its_aliases(log, alias):
+    text = f"{HEAD}  log: {log}\n  copy: {alias}\n"
+    after = fixed(f"{text}datastores.log.nodes: 3\ndatastores.log.backup.retention: 7d\n")
+    stores = load(after.encode(), FILE.name).document.data["datastores"]
+    assert stores["log"] == {"backup": {"every": "1d", "retention": "7d"}, "nodes": 3}
+    assert stores["copy"] == {"backup": {"every": "1d"}}
+    assert re.findall("#.*", after) == re.findall("#.*", text)
+
+
+@pytest.mark.parametrize(("access", "count"), [("read", 2), ("write", 1)])
+def test_a_write_is_added_beside_a_read(access, count):
+    text = f"{HEAD}services:\n  web: {{calls: [{{to: db, access: {access}, timeout: 1s}}]}}\n"
+    after = fixed(text + "services.web.calls: [{to: db, access: write}]\n")
+    calls = load(after.encode(), FILE.name).document.data["services"]["web"]["calls"]
+    assert (len(calls), calls[0]["access"], calls[-1]["access"]) == (count, access, "write")
+
+
+@pytest.mark.parametrize(("name", "topics"), [("parked", ["jobs", "failed", "parked"]), ("faild", ["jobs", "failed"])])
+def test_a_dead_letter_answer_declares_its_topic_unless_it_is_a_typo(name, topics):
+    text = HEAD + "brokers:\n  bus: {topics: {jobs: {}, failed: {}}}\nservices:\n  work: {consumes: [bus/jobs]}\n"
+    after = fixed(f"{text}services.work.consumes[bus/jobs].dead_letter: bus/{name}\n")
+    assert list(load(after.encode(), FILE.name).document.data["brokers"]["bus"]["topics"]) == topics
 
 
 @pytest.mark.parametrize("ending", ["---\na: 1\n", "services: [\n", "services: 3\n"])

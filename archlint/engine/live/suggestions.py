@@ -110,7 +110,9 @@ class _Suggester:
         self._tools = {name for name in names if is_known_tool(name, images.get(name, ""))}
         self._links = _links_in(draft)
         drafted_names = {name: drafted for drafted, name in matching.names.items()}
-        self._declared_links = {(drafted_names.get(user), target) for user, target in _links_in(stated)}
+        self._declared_links = {
+            (drafted_names.get(user, user), drafted_names.get(target, target)) for user, target in _links_in(stated)
+        }
         self._named = {path: self._with_name_of(orphan) for path, orphan in self._orphans.items()}
         self._resembling = {path: self._with_similar_name(orphan) for path, orphan in self._orphans.items()}
 
@@ -147,20 +149,28 @@ class _Suggester:
         return []
 
     def similar(self, path: Path) -> list[str]:
-        """Return the components whose name resembles its own, that have its technology, or that its callers use."""
+        """Return the components whose name resembles its own, that have its technology, or else its neighbours."""
         orphan = self._orphans[path]
         options = [part for part in self._options(orphan) if not self._is_of_another_application(part, path)]
         parts = [part for part in options if part in self._resembling[path] or part.has_technology_of(orphan)]
-        callers = {user for user, target in self._declared_links if target == path[1]}
-        used = {target for user, target in self._links if user in callers}
-        return self._best_first(parts or [part for part in options if part.name in used], path)
+        return self._best_first(parts or [part for part in options if self._shares_neighbour(part, path)], path)
+
+    def _shares_neighbour(self, part: _Candidate, path: Path) -> bool:
+        """Return whether the files link the component to one that the manifest links its own to, in the same way."""
+        callers = {user for user, target in self._declared_links if target == path[1]} & self._linked
+        targets = {target for user, target in self._declared_links if user == path[1]} & self._linked
+        links = {(user, part.name) for user in callers} | {(part.name, target) for target in targets}
+        return not links.isdisjoint(self._links)
 
     def remote(self, path: Path) -> list[str]:
         """Return the last resorts: namesakes in other applications, or else the few components of its section."""
         orphan = self._orphans[path]
         if self._named[path] or self.similar(path):
             return self._best_first(self._named[path], path)
-        names = [part.name for part in self._options(orphan) if part.section == orphan.section]
+        parts = self._options(orphan)
+        if orphan.is_store:  # the manifest may be wrong about the technology of a store that its caller uses
+            parts = [part for part in self._drafted if self._shares_neighbour(part, path)] or parts
+        names = [part.name for part in parts if part.section == orphan.section]
         link_counts = Counter(name for link in self._links for name in link)
         names = sorted(filter(link_counts.get, names), key=lambda name: -link_counts[name]) or names
         return names if len(names) <= _MAX_UNRELATED else []

@@ -68,7 +68,7 @@ class DraftValues:
             return False
         if equal(manifest_value, drafted, str(written[-1])):
             return True
-        return written[-1] == "technology" and self._are_compatible(manifest_value, drafted)
+        return written[-1] == "technology" and self._are_compatible(written, source)
 
     def says_more(self, written: Path, source: Path) -> bool:
         """Return whether the manifest's technology is more specific than the draft's, by version or by variant."""
@@ -78,7 +78,7 @@ class DraftValues:
         drafted = value_at(self._draft.data, source)
         if equal(manifest_value, drafted, "technology"):
             return len(manifest_value.partition("@")[2]) > len(drafted.partition("@")[2])
-        return self._is_variant(manifest_value, drafted)
+        return self._is_variant(self._written, written, drafted)
 
     def setting_for(self, written: Path, component: Path) -> tuple[str, bool, str] | None:
         """Return the imported setting that implies the field at `written`, whether both agree, and the implied value.
@@ -112,19 +112,25 @@ class DraftValues:
     def _catalogue(self) -> Catalogue:
         return Catalogue()
 
-    def _are_compatible(self, written: str, drafted: str) -> bool:
+    def _are_compatible(self, written: Path, source: Path) -> bool:
         """Return whether one technology is a variant of the other, as a managed PostgreSQL is, and versions agree."""
-        is_related = self._is_variant(written, drafted) or self._is_variant(drafted, written)
+        declared = value_at(self._written.data, written)
+        drafted = value_at(self._draft.data, source)
+        is_related = self._is_variant(self._written, written, drafted) or self._is_variant(
+            self._draft, source, declared
+        )
         if not is_related:
             return False
         # Use the same name on both sides, so that only the versions are compared.
-        name, _, _ = written.partition("@")
+        name, _, _ = declared.partition("@")
         _, separator, drafted_version = drafted.partition("@")
-        return equal(written, name + separator + drafted_version, "technology")
+        return equal(declared, name + separator + drafted_version, "technology")
 
-    def _is_variant(self, variant: str, base: str) -> bool:
-        """Return whether `variant` is the technology `base`, or is derived from it."""
-        return self._catalogue.resolve(base) in self._catalogue.running(variant).lineage
+    def _is_variant(self, document: Document, path: Path, base: str) -> bool:
+        """Return whether the technology at the path is `base`, or is derived from it."""
+        mode = value_at(document.data, (*path[:-1], "mode"))  # such as the engine of a managed database
+        running = self._catalogue.running(value_at(document.data, path), mode if isinstance(mode, str) else None)
+        return self._catalogue.resolve(base) in running.lineage
 
     def _with_settings(self, component: Path, keys: tuple[str, ...]) -> Any:
         """Return the spec of a drafted component with only these of its settings applied to its fields."""

@@ -23,7 +23,7 @@ from archlint.engine.findings.scope import Unevaluated
 from archlint.engine.questions.answered import has_known_speed, is_worth_asking
 from archlint.engine.questions.capacities import needed_capacity
 from archlint.engine.questions.open_loads import LOAD_FIELDS, open_loads, publishes_without_share
-from archlint.engine.questions.scope import QuestionScope
+from archlint.engine.questions.scope import QuestionScope, unrelated_components
 from archlint.engine.questions.specific import elements_pointing_to_risk
 from archlint.engine.questions.technologies import likely_technologies, question_on_technology
 from archlint.engine.questions.unlikely import is_typical_at, needs_no_objective
@@ -192,7 +192,9 @@ class GapFinder:
         self._codes = {check.code for check in checks}
         self._codes_of_unused = [check.code for check in checks if Trait.UNUSED_COMPONENT in check.traits]
         self._draft = draft
-        not_production = draft.not_production if draft else ()
+        not_production = draft.not_production if draft else set()
+        if draft and draft.named and only is None:
+            not_production = {*not_production, *unrelated_components(system, draft.unnamed)}
         self._scope = QuestionScope(system, not_production, only, draft.state_stores if draft else ())
         self._max_places = _MAX_CANDIDATES if only is None else None
         self._codes_of_topics = [check.code for check in checks if check.asks == "consumes"]
@@ -588,7 +590,7 @@ class GapFinder:
         return replace(question, at_stake=at_stake, in_short=at_stake, is_general=is_general)
 
     def _likely_entry(self) -> str:
-        """Return the name of the service with the most dependencies that no other service calls, or else of any component."""
+        """Return the service with the most dependencies that no other service calls, or else any component."""
         services = filter(self._scope.includes, self._system.services.values())
         entry = max(filter(_may_be_entry, services), key=lambda service: len(service.outgoing), default=None)
         names = (*self._system.services, *self._system.components, "SERVICE")

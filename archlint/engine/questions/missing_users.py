@@ -120,9 +120,8 @@ def likely_user(component: Component) -> Service | None:
         uses_stores = any(isinstance(target, Datastore) for edge in service.outgoing for target in edge.targets)
         return service not in dependencies, service in users, shares_word, uses_stores, bool(service.entered_by)
 
-    return max(
-        (service for service in component.system.services.values() if service is not component), key=rank, default=None
-    )
+    others = (service for service in component.system.services.values() if service is not component)
+    return max(others, key=rank, default=None)
 
 
 def _question_on_duplicates(consumer: Service, topic: Component, codes: Sequence[str]) -> Question:

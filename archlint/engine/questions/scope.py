@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Container
+from collections.abc import Collection, Container
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.technology import has_terraform_lock_key
 from archlint.engine.questions.wording import stated_at
-from archlint.system.elements import Call, Client, Component, Datastore, Element, Flow, Service, System
+from archlint.system.elements import Call, Client, Component, Datastore, Element, Flow, Job, Service, System
 
 _FIELDS_OF_API_DOCUMENT = frozenset(("api", "description"))
+_MAX_UNRELATED = 10
+"""With more components than this beside those of a manifest, the files deploy more than the manifest's system."""
 
 
 class QuestionScope:
@@ -35,6 +37,23 @@ class QuestionScope:
             return False
         component = element.entry if isinstance(element, Flow) else element.component
         return component is None or component.host not in self._left_out
+
+
+def unrelated_components(system: System, unnamed: Collection[str]) -> set[str]:
+    """Return the imported components that have nothing to do with those that the manifest names, if they are many.
+
+    A service that sends or consumes messages always counts as related, because it may duplicate a write.
+    """
+    if len(unnamed) <= _MAX_UNRELATED:
+        return set()
+    parts = [part for part in system.components.values() if not isinstance(part, Client)]
+    own = [part for part in parts if part.host.name not in unnamed]
+    needed = set(postorder(own, _dependencies))
+    users = [edge.source for part in needed for edge in part.incoming if isinstance(edge.source, Service | Job)]
+    messaging = [service for service in system.services.values() if service.consumes or service.publishes]
+    related = {part.host.name for part in postorder([*own, *users, *messaging], _dependencies)}
+    unrelated = set(unnamed) - related
+    return unrelated if len(unrelated) > _MAX_UNRELATED else set()
 
 
 def _is_only_for_terraform(store: Datastore, state_stores: Container[str]) -> bool:

@@ -20,6 +20,7 @@ from archlint.manifest.field_paths import item_name, targets_of_link
 from archlint.manifest.layers import DEPLOYED, FROM, MISREAD
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.models import EDGE_KEYS
+from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.system.build import COMPONENT_SECTIONS
 lazy from archlint.engine.live.joining import JoinedManifest
 lazy from archlint.files.tree import Tree
@@ -57,11 +58,16 @@ class ManifestChanges:
                 self._edited_live_manifests.append((base_name, base_data or {}, head_name, head_data))
 
     def base_with_head_facts(
-        self, tree: Tree, absent: Container[str] = (), new_links: Collection[DraftedLink] = ()
+        self,
+        tree: Tree,
+        absent: Container[str] = (),
+        new_links: Collection[DraftedLink] = (),
+        workloads: Mapping[tuple[str, str], str] = frozendict(),
     ) -> list[Source] | None:
         """Return the base manifests, updated to read the same deployment files as the head; None if unchanged.
 
         `absent` are components that the base files do not deploy, and `new_links` are links that they do not have.
+        `workloads` is the result of `newly_linked`.
         """
         changed: dict[str, Data] = {}
         for base_name, base, name, head in self._edited_live_manifests:
@@ -73,9 +79,26 @@ class ManifestChanges:
                 updated[FROM] = _choose_from_field(head, base, base_name, tree)
             else:
                 updated[FROM] = _reachable_from_field(head, name, tree)
+            updated = _with_workloads(updated, base_name, workloads)
             if updated != base:
                 changed[base_name or name] = updated
         return with_data(self._base_sources, changed)
+
+    def newly_linked(self, base_drafts: Mapping[str, JoinedManifest]) -> dict[tuple[str, str], str]:
+        """Return the workload that the head names for a component which had none, by base file and component.
+
+        Only workloads that the base files already deploy count, so the link just documents production.
+        """
+        workloads = {}
+        for base_name, base, _, head in self._edited_live_manifests:
+            draft = base_drafts.get(base_name)
+            if draft is None:
+                continue
+            for orphan in draft.layers.orphans:
+                name = value_at(head, (*orphan.path, DEPLOYED))
+                if name in draft.unnamed and value_at(base, (*orphan.path, DEPLOYED)) is ABSENT:
+                    workloads[base_name, str(orphan.path[1])] = name
+        return workloads
 
     def head_with_base_loads_and_slos(
         self, tree: Tree, base_drafts: Mapping[str, JoinedManifest]
@@ -160,6 +183,16 @@ def renamed_flows(base: Data, head: Data) -> dict[str, str]:
     entries = {str(flow.get("entry")): name for name, flow in mappings_in(head) if name not in base}
     removed = ((name, str(flow.get("entry"))) for name, flow in mappings_in(base) if name not in head)
     return {name: entries[entry] for name, entry in removed if entry in entries}
+
+
+def _with_workloads(data: Data, file: str, workloads: Mapping[tuple[str, str], str]) -> Data:
+    """Return the manifest with `deployed` on each component that has a workload."""
+    linked = dict(data)
+    for section in data.keys() & COMPONENT_SECTIONS:
+        for name, fields in mappings_in(data[section]):
+            if workload := workloads.get((file, name)):
+                linked[section] = linked[section] | {name: fields | {DEPLOYED: workload}}
+    return linked
 
 
 def _without_components(data: Data, components: Container[str]) -> Data:

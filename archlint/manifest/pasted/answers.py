@@ -17,6 +17,7 @@ from archlint.manifest.overrides import REMOVE, OverrideError, parse_value, path
 from archlint.manifest.pasted.adding import ConflictError, with_answer
 from archlint.manifest.pasted.scanning import PastedLine
 from archlint.manifest.pasted.wrapping import indented, valid_readings
+from archlint.manifest.spelling import only_spelling
 from archlint.manifest.text.literals import as_typed
 from archlint.manifest.text.problems import Path, Problem
 from archlint.manifest.text.reader import Document, read
@@ -147,7 +148,20 @@ def _read_answer(line: PastedLine, manifest: Document, joined: Document) -> tupl
     changes_manifest = value_at(answered.data, written_path) != value_at(manifest.data, written_path)
     if changes_manifest:
         _reject_if_inside_anchor(written_path, manifest)
+    if topic := _new_dead_letter_topic(path, value, joined):
+        answered, _ = _added(topic, {}, answered, joined)
     return PastedAnswer(written_path, value, text), answered
+
+
+def _new_dead_letter_topic(path: Path, value: object, joined: Document) -> Path:
+    """Return the path of the dead-letter topic that an answer names, if its broker has no topic of a similar name."""
+    if path[-1] != "dead_letter" or not isinstance(value, str):
+        return ()
+    broker, _, name = value.partition("/")
+    topics = value_at(joined.data, ("brokers", broker, "topics"))
+    if not name or not isinstance(topics, dict) or name in topics or only_spelling(name, topics):
+        return ()
+    return "brokers", broker, "topics", name
 
 
 def _added(path: Path, value: Any, manifest: Document, joined: Document) -> tuple[Document, Path]:

@@ -98,6 +98,12 @@ def import_into(archlint):
     return Editor(MANIFEST, (*command, "--write"), command)
 
 
+def go_live(archlint):
+    write(MANIFEST, SHOP.replace("replicas: 1", "replicas: 2"))
+    write("compose.yaml", COMPOSE.replace("  web:", "  shop-web:"))
+    return Editor(MANIFEST, ("init", "--live"))
+
+
 def record_result(archlint):
     write(MANIFEST, SHOP)
     archlint("obligations", "--write", "proofs", *TODAY)
@@ -131,6 +137,7 @@ EDITORS = [
     fix_citation,
     fix_deployment_file,
     import_into,
+    go_live,
     record_result,
     write_baseline,
     prune_baseline,

@@ -34,18 +34,22 @@ def test_missing_users_are_asked_for_first():
 def test_several_datastores_share_one_question():
     screen = render(live(WEB + TABLE + TABLE.replace("orders", "carts")), "text", RenderOptions())
     assert screen.count("Which service writes") == 1
-    assert screen.count("services.SERVICE.calls") == 2
+    assert screen.count("services.web.calls") == 2
 
 
 @pytest.mark.tier("ci")
-@pytest.mark.parametrize("pattern", [r"services\.SERVICE.+", r"`((?:brokers|datastores)\.[^`]+)`"], ids=["web", "none"])
+@pytest.mark.parametrize(
+    "pattern",
+    [r"services\.web\.(?:calls|publishes|consumes): .+", r"`((?:brokers|datastores)\.[^`]+)`"],
+    ids=["web", "none"],
+)
 def test_the_printed_answers_end_the_questions(pattern, archlint, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     Path("main.tf").write_text(WEB + STREAM + TABLE, "utf-8")
     Path("archlint.yaml").write_text(LIVE, "utf-8")
     lines = re.findall(pattern, archlint("check").out)
     assert len(lines) == len(ROLES)
-    Path("archlint.yaml").write_text(LIVE + "\n".join(lines).replace("SERVICE", "web") + "\n", "utf-8")
+    Path("archlint.yaml").write_text(LIVE + "\n".join(lines) + "\n", "utf-8")
     archlint("check", "--fix")
     screen = archlint("check").out
     assert "Which service" not in screen

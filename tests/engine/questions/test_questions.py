@@ -433,7 +433,7 @@ def test_the_line_to_write_for_an_unused_service_is_at_its_caller():
     question = next(question for question in questions(text) if question.question == "which service calls 'chef'?")
     assert (question.path, question.example) == ("services.chef", "[chef]")
     line = question.answer_lines[0]
-    assert (line.route, line.value) == ("services.CALLER.calls", "[chef]")
+    assert (line.route, line.value) == ("services.web.calls", "[chef]")
 
 
 def test_trials_compute_nothing_with_what_is_stated_to_be_absent():

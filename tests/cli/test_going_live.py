@@ -1,0 +1,266 @@
+"""`init --live` converts an existing manifest, and one finding lists what is left to decide."""
+
+import json
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests.support.gate.repository import commit, git, write
+from tests.support.pasting import MANIFEST, pasted, printed_lines
+
+pytestmark = pytest.mark.tier("ci")
+
+HEAD = "archlint: 1\nsystem: {name: shop, slo: 99.9%}\n"
+LIVE = "archlint: 1\nfrom: auto\nsystem: {name: shop, slo: 99.9%}\n"
+WEB = "services:\n  web:\n    replicas: 3\n    capacity: {per_replica: 50/s}\n"
+SHOP = f"""\
+{HEAD}flows: {{buy: {{entry: web, peak: 20/s}}}}
+{WEB}    calls: [{{to: db, access: write, timeout: 1s}}]
+datastores:
+  db: {{technology: postgresql}}
+"""
+RDS = """\
+resource "aws_db_instance" "main" {
+  identifier     = "orders"
+  engine         = "postgres"
+  instance_class = "db.t3.large"
+  multi_az       = true
+}
+"""
+
+
+def compose(*names, replicas=3, **services):
+    apps = {name: {"image": f"example/{name}:1", "deploy": {"replicas": replicas}} for name in names}
+    all_services = {name: fields | {"restart": "always"} for name, fields in (apps | services).items()}
+    return {"compose.yaml": yaml.safe_dump({"services": all_services})}
+
+
+def data(name=MANIFEST):
+    return yaml.safe_load(Path(name).read_text("utf-8"))
+
+
+def links():
+    sections = (data().get(section, {}) for section in ("services", "datastores", "caches"))
+    return {name: fields["deployed"] for part in sections for name, fields in part.items() if "deployed" in fields}
+
+
+def mismatches(archlint):
+    findings = json.loads(archlint("check", "--format", "json").out)["findings"]
+    return [
+        found["path"] for found in findings if found["code"] in ("MAN021", "MAN022") and not found.get("suppressed")
+    ]
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    git("init", "-b", "main")
+
+
+@pytest.fixture
+def go_live(archlint):
+    def run(files, *arguments):
+        write(files)
+        result = archlint("init", "--live", *arguments)
+        assert result.code == 0, result.err
+        manifests = {path: path.read_bytes() for path in Path().rglob("*archlint.y*ml")}
+        assert archlint("init", "--live", *arguments).code == 0
+        assert {path: path.read_bytes() for path in manifests} == manifests
+        return result.out
+
+    return run
+
+
+def test_it_links_and_removes_equal_values(go_live, archlint):
+    screen = go_live({MANIFEST: SHOP, "main.tf": RDS} | compose("production-web"))
+    assert data()["services"]["web"].keys() == {"capacity", "calls", "deployed"}
+    assert data()["datastores"] == {"db": {"deployed": "orders"}}
+    assert "replicas: 3" in screen
+    assert not mismatches(archlint)
+
+
+POSTGRES = {"image": "postgres:16"}
+LOGIN = {"image": "example/login:1", "environment": {"DATABASE_URL": "postgres://login-postgres/login"}}
+
+
+@pytest.mark.parametrize(
+    ("components", "files", "linked"),
+    [
+        ("services: {web: {}}", compose("eu-web", "us-web"), {}),
+        ("services: {web: {}, api: {}}", compose("web-api"), {}),
+        ("services: {web: {}}", compose("billing"), {}),
+        ("services: {web: {}}", compose("production-web", "staging-web"), {"web": "production-web"}),
+        (
+            "services: {web: {}, workers: {}}",
+            compose("a-web", "a-web-worker"),
+            {"web": "a-web", "workers": "a-web-worker"},
+        ),
+        ("services: {web: {}, worker: {}}", compose("shop-web", "login-worker", "login-server"), {"web": "shop-web"}),
+        ("services: {server: {}}", compose("argocd-server", "billing"), {}),
+        ("services: {web: {deployed: old}}", compose("shop-web"), {"web": "old"}),
+        ("datastores: {db: {}}", compose("db-backup"), {}),
+        ("datastores: {db: {technology: mysql}}", compose("web", **{"shop-db": POSTGRES}), {}),
+        ("datastores: {db: {technology: postgresql}}", compose("web", one=POSTGRES, two=POSTGRES), {}),
+        (
+            "services: {web: {}}\ndatastores: {db: {technology: postgresql}}",
+            compose("web", login=LOGIN, **{"login-postgres": POSTGRES}),
+            {},
+        ),
+    ],
+)
+def test_it_only_links_what_has_one_reading(go_live, components, files, linked):
+    go_live({MANIFEST: f"{HEAD}{components}\n"} | files)
+    assert links() == linked
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        HEAD + "services: {web: {replicas: 3, tier: critical}}\n",
+        "{archlint: 1, system: {name: shop}, services: {web: {replicas: 3}}}\n",
+        json.dumps({"archlint": 1, "system": {"name": "shop"}, "services": {"web": {"replicas": 3}}}, indent=2),
+        "---\n" + WEB + HEAD.replace("archlint: 1\n", "") + "archlint: 1",
+        HEAD + "defaults: {services: {tier: critical}}\n" + WEB,
+        HEAD + "x-app: &app {tier: critical}\nservices:\n  web: *app\n",
+        HEAD + "services:\n  web: &app\n    tier: critical\n  admin: *app\n",
+        HEAD + "from: none\n" + WEB,
+        LIVE + WEB,
+    ],
+    ids=["braces", "one line", "json", "version last", "defaults", "alias", "anchor", "detached", "live"],
+)
+def test_each_layout_is_converted(go_live, text):
+    go_live({MANIFEST: text} | compose("shop-web"))
+    assert (data()["from"], links()) == ("auto", {"web": "shop-web"})
+    assert "replicas" not in data()["services"]["web"]
+
+
+@pytest.mark.parametrize("web", ["\n    replicas: 3", " {replicas: 3}"])
+def test_a_component_stays_without_its_only_value(go_live, web):
+    go_live({MANIFEST: f"{HEAD}services:\n  web:{web}\n"} | compose("web"))
+    assert data()["services"] == {"web": {}}
+
+
+@pytest.mark.parametrize(
+    "line", ["replicas: 3  # one for each zone", "# archlint: ignore[LAW120] agreed\n    replicas: 3"]
+)
+def test_comments_stay(go_live, line):
+    go_live({MANIFEST: HEAD + WEB.replace("replicas: 3", line)} | compose("shop-web"))
+    assert line in Path(MANIFEST).read_text()
+
+
+def test_a_copied_manifest_loses_its_copies(go_live, archlint):
+    write(compose("web") | {"main.tf": RDS})
+    archlint("init")
+    go_live({})
+    assert not data().keys() & {"services", "datastores"}
+
+
+@pytest.mark.parametrize(
+    ("name", "arguments", "from_value"),
+    [
+        ("shop.archlint.yaml", (), "auto"),
+        ("archlint.yml", ("--from", "compose"), "compose"),
+        ("docs/archlint.yaml", (), {"auto": ".."}),
+        ("docs/archlint.yaml", ("docs/archlint.yaml", "--from", "compose"), {"compose": ".."}),
+    ],
+)
+def test_the_manifest_is_found_as_in_a_check(go_live, name, arguments, from_value):
+    go_live({name: HEAD + WEB} | compose("shop-web"), *arguments)
+    assert data(name)["from"] == from_value
+    assert not Path(MANIFEST).exists()
+
+
+@pytest.mark.parametrize(
+    ("files", "arguments"),
+    [
+        ({MANIFEST: HEAD + WEB}, ()),
+        ({MANIFEST: HEAD + "services: ["} | compose("web"), ()),
+        ({MANIFEST: HEAD + "services: {web: {calls: [nothing]}}\n"} | compose("web"), ()),
+        ({MANIFEST: f"{HEAD}---\n{HEAD}"} | compose("web"), ()),
+        ({MANIFEST: LIVE + WEB} | compose("web"), ("--from", "compose")),
+        ({MANIFEST: HEAD + WEB} | compose("web"), ("--objective", "99%")),
+        ({"a.archlint.yaml": HEAD, "b.archlint.yaml": HEAD.replace("shop", "mail")} | compose("web"), ()),
+    ],
+    ids=["no files", "syntax", "reference", "two documents", "other from", "other slo", "two manifests"],
+)
+def test_an_error_changes_nothing(archlint, files, arguments):
+    write(files)
+    assert archlint("init", "--live", *arguments).code == 2
+    assert {path.name: path.read_text() for path in Path().glob("*.*") if path.is_file()} == files
+
+
+DIFFERENT = f"""\
+{LIVE}services:
+  web: {{replicas: 5}}
+  search: {{}}
+  mailer: {{deployed: old-mailer, replicas: 4}}
+datastores:
+  db: {{technology: postgresql@15, connections: {{max: 200}}}}
+"""
+DIFFERENT_FILES = compose("web", "new-mailer", db=POSTGRES | {"command": "postgres -c max_connections=50"})
+
+
+def test_one_finding_has_the_lines_that_end_all_mismatches(go_live, archlint):
+    screen = go_live({MANIFEST: DIFFERENT} | DIFFERENT_FILES)
+    assert len(printed_lines(screen)) == len(mismatches(archlint)) == 5
+    assert screen.count("warning MAN02") == archlint("check").out.count(" MAN02") == 1
+    write({MANIFEST: pasted(DIFFERENT, [*printed_lines(screen), "services.mailer.misread: [replicas]"])})
+    archlint("check", "--fix")
+    assert not mismatches(archlint)
+    assert links()["search"] == "elsewhere"
+
+
+def test_an_answer_cannot_set_another_value_that_the_files_override(archlint):
+    write({MANIFEST: DIFFERENT + "services.web.replicas: 6\n"} | DIFFERENT_FILES)
+    assert archlint("check", "--fix").code == 2
+    assert data()["services"]["web"] == {"replicas": 5}
+
+
+def test_an_ignore_covers_only_its_own_mismatch(archlint):
+    db = "  db:\n    technology: postgresql@15  # archlint: ignore[MAN021] upgrading\n    connections: {max: 200}\n"
+    write({MANIFEST: f"{LIVE}datastores:\n{db}"} | DIFFERENT_FILES)
+    assert mismatches(archlint) == ["datastores.db.connections.max"]
+
+
+def test_fix_removes_the_typed_copies_of_a_linked_component(archlint):
+    write({MANIFEST: f"{LIVE}{WEB}    deployed: shop-web\n"} | compose("shop-web"))
+    archlint("check", "--fix")
+    assert data()["services"]["web"].keys() == {"capacity", "deployed"}
+
+
+@pytest.mark.parametrize("replicas", [1, 3])
+def test_the_commit_that_goes_live_passes_the_gate(go_live, archlint, replicas):
+    commit({MANIFEST: SHOP, "main.tf": RDS} | compose("production-web", replicas=replicas))
+    go_live({})
+    result = archlint("gate", "HEAD")
+    assert result.code == 0, result.out
+
+
+def test_going_live_does_not_excuse_a_change_of_the_files(go_live, archlint):
+    commit({MANIFEST: SHOP, "main.tf": RDS} | compose("production-web"))
+    go_live({"main.tf": RDS.replace("true", "false")})
+    assert archlint("gate", "HEAD").code == 1
+
+
+def test_a_new_mismatch_blocks_beside_an_existing_one(archlint):
+    commit({MANIFEST: f"{LIVE}{WEB}  search: {{}}\n"} | compose("web"))
+    write(compose("web", replicas=4))
+    result = archlint("gate", "HEAD")
+    assert (result.code, "MAN021" in result.out, "MAN022" in result.out) == (1, True, False)
+
+
+def test_a_baseline_still_applies(go_live, archlint):
+    write({MANIFEST: SHOP.replace("replicas: 3", "replicas: 1")} | compose("shop-web", replicas=1))
+    archlint("baseline", "write", "--baseline", "known.json", "--reason", "agreed")
+    go_live({})
+    findings = json.loads(archlint("check", "--baseline", "known.json", "--format", "json").out)["findings"]
+    assert all(found["suppressed"] for found in findings if found["code"] == "LAW120" and found["component"] == "web")
+
+
+@pytest.mark.parametrize(("count", "is_asked"), [(2, True), (12, False)])
+def test_many_unrelated_components_get_no_questions(archlint, count, is_asked):
+    stores = {f"other-{number}": POSTGRES for number in range(count)}
+    write({MANIFEST: LIVE + WEB} | compose("web", **stores))
+    lines = printed_lines(archlint("check", "--show-unknown").out)
+    assert any("other-" in line for line in lines) is is_asked
