@@ -11,7 +11,8 @@ Start at `fixes.py` for `--fix`, `merging.py` for `archlint import`, or `server.
   `live_values.py` writes values into a live manifest, and `experiment_results.py` records the results of experiments.
 - Drafts: `fitting.py` adapts a draft to a manifest's names, and `merging.py` inserts it. `questions.py` turns its unset
   fields into questions. `live_starter.py` builds the manifest of `archlint init --live`, using `main_entry.py` to find
-  the main entry and `platform_parts.py` to tell a platform's parts from applications.
+  the main entry and `platform_parts.py` to tell a platform's parts from applications. `going_live.py` converts an
+  existing manifest instead.
 - The language server: `project.py` holds an editor's manifests and answers its requests. `names.py` finds names in the
   text, `figures.py` writes the hover, and `positions.py` converts positions for the protocol.
 - Suggestions: `advice.py` turns a finding's `Fix` into edits for an editor or a code host. `--fix` never applies them.

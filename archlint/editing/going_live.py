@@ -15,7 +15,7 @@ from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.files.shell import shell_words
 from archlint.manifest.layers import DEPLOYED, FROM
-from archlint.manifest.loading import Loaded, load
+from archlint.manifest.loading import Loaded, load, load_document, without_secrets
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.pasted.answers import AnswerRecorder
 from archlint.manifest.pasted.scanning import PastedLine
@@ -33,29 +33,40 @@ def made_live(source: Source, request: Request, choices: Sequence[FromValue], sl
 
     Return None if none does. Raises UsageError if the manifest has errors, or can't be edited safely.
     """
-    manifest = _valid(load(source.content, source.name))
+    manifest = load(source.content, source.name)
+    if manifest.document.problems or manifest.document.data is None:
+        _valid(manifest)
     for from_value in choices:
         try:
-            document = _with_from(_with_slo(manifest, slo), from_value)
+            # It may only become valid with `from`, which `deployed` requires.
+            live = _valid(load_document(_with_from(manifest, from_value)))
+            document = _with_slo(live, slo).document
         except MergeError as error:
+            _valid(manifest)
             raise UsageError(f"{source.name} can't be edited safely; add `from: {flow(from_value)}` by hand") from error
         drafts = Drafts()
         (joined,), _ = load_sources([Source(source.name, document.text.encode())], request, drafts)
+        if drafts.unread and from_value != choices[-1]:
+            continue
         _valid(joined)
         if not drafts.of[source.name].gap:
             return Source(source.name, encoded_like(source.content, _linked(document, drafts).text))
     return None
 
 
-def _valid(loaded: Loaded) -> Loaded:
-    """Return the manifest, or raise UsageError with its first error."""
-    if loaded.manifest is not None:
-        return loaded
-    name = loaded.document.name
-    raise UsageError(
-        f"{name} was not changed, because it has an error: {loaded.problems[0].message}. "
+def unchanged_error(name: str, message: str) -> UsageError:
+    """Return the error that a manifest wasn't converted, because of its error with this message."""
+    return UsageError(
+        f"{name} was not changed, because it has an error: {message}. "
         f"For details, run `archlint check {shell_words(name)}`"
     )
+
+
+def _valid(loaded: Loaded) -> Loaded:
+    """Return the manifest, or raise UsageError with its first error."""
+    if loaded.manifest is None:
+        raise unchanged_error(loaded.document.name, without_secrets(loaded.problems[0]).message)
+    return loaded
 
 
 def _with_slo(manifest: Loaded, slo: str | None) -> Loaded:

@@ -6,6 +6,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+from archlint.cli.editing.requests import request_of_check
+from archlint.engine.session import run
 from tests.support.gate.repository import commit, git, write
 from tests.support.pasting import MANIFEST, pasted, printed_lines
 
@@ -45,11 +47,9 @@ def links():
     return {name: fields["deployed"] for part in sections for name, fields in part.items() if "deployed" in fields}
 
 
-def mismatches(archlint):
-    findings = json.loads(archlint("check", "--format", "json").out)["findings"]
-    return [
-        found["path"] for found in findings if found["code"] in ("MAN021", "MAN022") and not found.get("suppressed")
-    ]
+def mismatches():
+    report = run(request_of_check(()))
+    return [finding.path for finding in report.unsuppressed if finding.code in ("MAN021", "MAN022")]
 
 
 @pytest.fixture(autouse=True)
@@ -60,7 +60,7 @@ def folder(tmp_path, monkeypatch):
 
 @pytest.fixture
 def go_live(archlint):
-    def run(files, *arguments):
+    def convert(files, *arguments):
         write(files)
         result = archlint("init", "--live", *arguments)
         assert result.code == 0, result.err
@@ -69,15 +69,15 @@ def go_live(archlint):
         assert {path: path.read_bytes() for path in manifests} == manifests
         return result.out
 
-    return run
+    return convert
 
 
-def test_it_links_and_removes_equal_values(go_live, archlint):
+def test_it_links_and_removes_equal_values(go_live):
     screen = go_live({MANIFEST: SHOP, "main.tf": RDS} | compose("production-web"))
     assert data()["services"]["web"].keys() == {"capacity", "calls", "deployed"}
     assert data()["datastores"] == {"db": {"deployed": "orders"}}
     assert "replicas: 3" in screen
-    assert not mismatches(archlint)
+    assert not mismatches()
 
 
 POSTGRES = {"image": "postgres:16"}
@@ -121,7 +121,7 @@ def test_it_only_links_what_has_one_reading(go_live, components, files, linked):
         "{archlint: 1, system: {name: shop}, services: {web: {replicas: 3}}}\n",
         json.dumps({"archlint": 1, "system": {"name": "shop"}, "services": {"web": {"replicas": 3}}}, indent=2),
         "---\n" + WEB + HEAD.replace("archlint: 1\n", "") + "archlint: 1",
-        HEAD + "defaults: {services: {tier: critical}}\n" + WEB,
+        HEAD + "defaults: {service: {replicas: 2}}\n" + WEB,
         HEAD + "x-app: &app {tier: critical}\nservices:\n  web: *app\n",
         HEAD + "services:\n  web: &app\n    tier: critical\n  admin: *app\n",
         HEAD + "from: none\n" + WEB,
@@ -203,24 +203,24 @@ DIFFERENT_FILES = compose("web", "new-mailer", db=POSTGRES | {"command": "postgr
 
 def test_one_finding_has_the_lines_that_end_all_mismatches(go_live, archlint):
     screen = go_live({MANIFEST: DIFFERENT} | DIFFERENT_FILES)
-    assert len(printed_lines(screen)) == len(mismatches(archlint)) == 5
+    assert len(printed_lines(screen)) == len(mismatches()) == 5
     assert screen.count("warning MAN02") == archlint("check").out.count(" MAN02") == 1
     write({MANIFEST: pasted(DIFFERENT, [*printed_lines(screen), "services.mailer.misread: [replicas]"])})
     archlint("check", "--fix")
-    assert not mismatches(archlint)
+    assert not mismatches()
     assert links()["search"] == "elsewhere"
 
 
 def test_an_answer_cannot_set_another_value_that_the_files_override(archlint):
     write({MANIFEST: DIFFERENT + "services.web.replicas: 6\n"} | DIFFERENT_FILES)
-    assert archlint("check", "--fix").code == 2
+    assert archlint("check", "--fix").code == 1
     assert data()["services"]["web"] == {"replicas": 5}
 
 
-def test_an_ignore_covers_only_its_own_mismatch(archlint):
+def test_an_ignore_covers_only_its_own_mismatch():
     db = "  db:\n    technology: postgresql@15  # archlint: ignore[MAN021] upgrading\n    connections: {max: 200}\n"
     write({MANIFEST: f"{LIVE}datastores:\n{db}"} | DIFFERENT_FILES)
-    assert mismatches(archlint) == ["datastores.db.connections.max"]
+    assert mismatches() == ["datastores.db.connections.max"]
 
 
 def test_fix_removes_the_typed_copies_of_a_linked_component(archlint):

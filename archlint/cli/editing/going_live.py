@@ -13,8 +13,9 @@ from archlint.cli.output import options_for_terminal, show_notes, to_stdout
 from archlint.cli.progress import progress
 from archlint.common.phrases import first_few
 from archlint.editing.fixes import Fixer
-from archlint.editing.going_live import FromValue, made_live
+from archlint.editing.going_live import FromValue, made_live, unchanged_error
 from archlint.engine import exit_codes
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
 from archlint.engine.reporting.causes import distinct_findings, is_mismatch
 from archlint.engine.texts import find_manifests
@@ -72,6 +73,8 @@ def go_live(name: str, folder: str, from_options: FromOptions, has_options: bool
                 "Run this in the folder that has the deployment files, and name the manifest"
             )
         report = fixer.go_live([live])
+    if error := next((finding for finding in report.findings if finding.code in MANIFEST_ERRORS), None):
+        raise unchanged_error(name, error.message)
     (after,) = fixer.sources
     save_edits({name: decode_text(after.content)[0]})
     show_notes([note.text for note in fixer.notes])

@@ -14,6 +14,7 @@ from archlint.common.name_words import words_of_name
 from archlint.engine.live.doubts import outside_production
 from archlint.importers.drafting.technologies import is_known_tool
 from archlint.importers.importing import Imported
+from archlint.importers.selection.environments import stage_in
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.layers import Orphan
 from archlint.manifest.matching import Matching, components_of
@@ -93,6 +94,7 @@ class _Suggester:
 
     def __init__(self, stated: dict[str, Any], matching: Matching, imported: Imported) -> None:
         self._catalogue = Catalogue()
+        self._is_production = imported.inventory is None or imported.inventory.is_production
         self._linked = set(matching.names)
         self._neutral_words = _PRODUCTION_WORDS.union(_words(stated["system"]["name"]))
         self._orphans = {
@@ -125,7 +127,12 @@ class _Suggester:
     def _options(self, orphan: _Candidate) -> list[_Candidate]:
         """Return the drafted components of the right kind. A platform's tools only count for such a tool."""
         is_tool = is_known_tool(orphan.name, "")
-        return [part for part in self._drafted if part.may_be(orphan) and (is_tool or part.name not in self._tools)]
+        parts = (part for part in self._drafted if part.may_be(orphan) and (is_tool or part.name not in self._tools))
+        return [part for part in parts if not self._is_of_another_stage(part, orphan)]
+
+    def _is_of_another_stage(self, part: _Candidate, orphan: _Candidate) -> bool:
+        """Return whether its name starts with a stage that isn't the one being read, as in `staging-web`."""
+        return self._is_production and any(stage_in(word) for word in part.words[:1] if word not in orphan.words)
 
     def _with_name_of(self, orphan: _Candidate) -> list[_Candidate]:
         return [

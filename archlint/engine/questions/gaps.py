@@ -579,7 +579,8 @@ class GapFinder:
             example = f"{{entry: {self._likely_entry()}, slo: 99.9%}}"
             question = question_at(system, path, replace(words, example=f"{{main: {example}}}"), reach=2, count=count)
             # A pasted `flows: ...` would be valid as it is, so `--fix` couldn't flag its example values.
-            question = replace(question, answer_lines=(AnswerLine("flows.main", example),))
+            line = AnswerLine("flows.main", example if system.components else "")  # a flow needs an entry
+            question = replace(question, answer_lines=(line,))
         else:
             question = question_at(system, path, words, reach=2, count=count)
         if present(system.spec.slo) is not None:

@@ -14,6 +14,7 @@ from archlint.analysis.requests.links import links_from
 from archlint.analysis.technology import keeps_objects, runs
 from archlint.common.name_words import words_of_name
 from archlint.engine.findings.answer_line import AnswerLine
+from archlint.engine.questions.scope import about_to_be_linked
 from archlint.engine.questions.shown_consumers import shown_consumer
 from archlint.engine.questions.wording import question_at
 from archlint.knowledge.questions import FieldQuestion, field_questions
@@ -120,7 +121,8 @@ def likely_user(component: Component) -> Service | None:
         uses_stores = any(isinstance(target, Datastore) for edge in service.outgoing for target in edge.targets)
         return service not in dependencies, service in users, shares_word, uses_stores, bool(service.entered_by)
 
-    others = (service for service in component.system.services.values() if service is not component)
+    excluded = {component, *about_to_be_linked(component.system)}
+    others = (service for service in component.system.services.values() if service not in excluded)
     return max(others, key=rank, default=None)
 
 

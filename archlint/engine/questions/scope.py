@@ -26,7 +26,7 @@ class QuestionScope:
     ) -> None:
         self._only = only
         of_terraform = {store for store in system.datastores.values() if _is_only_for_terraform(store, state_stores)}
-        self._left_out = _left_out(system, not_production) | of_terraform
+        self._left_out = _left_out(system, not_production) | of_terraform | about_to_be_linked(system)
 
     def includes(self, element: Element) -> bool:
         if self._only is not None and element not in self._only:
@@ -37,6 +37,12 @@ class QuestionScope:
             return False
         component = element.entry if isinstance(element, Flow) else element.component
         return component is None or component.host not in self._left_out
+
+
+def about_to_be_linked(system: System) -> set[Component]:
+    """Return the imported components that lose their name if the suggested `deployed` lines are pasted."""
+    orphans = system.document.layers.orphans if system.document.layers else ()
+    return {system.components[orphan.likely] for orphan in orphans if orphan.likely in system.components}
 
 
 def unrelated_components(system: System, unnamed: Collection[str]) -> set[str]:

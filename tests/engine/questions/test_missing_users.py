@@ -34,13 +34,13 @@ def test_missing_users_are_asked_for_first():
 def test_several_datastores_share_one_question():
     screen = render(live(WEB + TABLE + TABLE.replace("orders", "carts")), "text", RenderOptions())
     assert screen.count("Which service writes") == 1
-    assert screen.count("services.web.calls") == 2
+    assert len(re.findall(r"services\.web\.calls: .*access: write", screen)) == 2
 
 
 @pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "pattern",
-    [r"services\.web\.(?:calls|publishes|consumes): .+", r"`((?:brokers|datastores)\.[^`]+)`"],
+    [r"services\.web\.(?:calls: \[\{|publishes|consumes).+", r"`((?:brokers|datastores)\.[^`]+)`"],
     ids=["web", "none"],
 )
 def test_the_printed_answers_end_the_questions(pattern, archlint, tmp_path, monkeypatch):
