@@ -65,7 +65,7 @@ def example_at(system: System, path: Path, example: str) -> str:
     if path == ("topology", "regions") and (known_zones := _known_zones(system)):
         return f"{{main: {{zones: {_as_list(known_zones)}}}}}"
     if path[0] == "transactions" and path[-1] == "state":
-        return next(iter((*system.datastores, *system.brokers, *system.components)), _ANY_NAME)
+        return next(iter(system.datastores), "none")
     if path[-2:] == ("fallback", "to"):
         return _stand_in(system, path)
     element = _element_at(system, path)

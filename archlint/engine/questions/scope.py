@@ -7,7 +7,7 @@ from collections.abc import Collection, Container
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.technology import has_terraform_lock_key
 from archlint.engine.questions.wording import stated_at
-from archlint.system.elements import Call, Client, Component, Datastore, Element, Flow, Job, Service, System
+from archlint.system.elements import Call, Client, Component, Datastore, Element, Flow, Job, Network, Service, System
 
 _FIELDS_OF_API_DOCUMENT = frozenset(("api", "description"))
 _MAX_UNRELATED = 10
@@ -54,8 +54,10 @@ def unrelated_components(system: System, unnamed: Collection[str]) -> set[str]:
         return set()
     parts = [part for part in system.components.values() if not isinstance(part, Client)]
     own = [part for part in parts if part.host.name not in unnamed]
-    needed = set(postorder(own, _dependencies))
-    users = [edge.source for part in needed for edge in part.incoming if isinstance(edge.source, Service | Job)]
+    stores = (part for part in postorder(own, _dependencies) if not isinstance(part, Service | Network))
+    users = [
+        edge.source for part in (*own, *stores) for edge in part.incoming if isinstance(edge.source, Service | Job)
+    ]
     messaging = [service for service in system.services.values() if service.consumes or service.publishes]
     related = {part.host.name for part in postorder([*own, *users, *messaging], _dependencies)}
     unrelated = set(unnamed) - related
