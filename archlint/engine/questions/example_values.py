@@ -112,8 +112,9 @@ def _component_example(component: Component, field: str, example: str) -> str:
 
 def _version(technology: Technology) -> str:
     """Return the newest version at which the technology's known limits or defaults change."""
-    facts = (*technology.defaults, *technology.limits)
-    ranges = [*(fact.condition.versions for fact in facts), *technology.modes.values()]
+    conditions = [default.condition for default in technology.defaults]
+    conditions += [limit.condition for limit in technology.limits]
+    ranges = [*(condition.versions for condition in conditions), *technology.modes.values()]
     bounds = (bound for versions in ranges if versions for bound in versions.bounds)
     return max(bounds, key=lambda bound: list(map(int, bound.split("."))), default="1")
 
