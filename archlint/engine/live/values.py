@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from functools import cached_property
 from typing import Any
 
@@ -19,9 +20,18 @@ from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.system.elements import stated
 from archlint.system.fields import equal
 from archlint.system.workspace import link
+lazy from archlint.manifest.fast_path.plans import plan_at
+lazy from archlint.manifest.fast_path.specs import can_read
+lazy from archlint.manifest.text.writing import flow
 
 _AUTHORITATIVE_SOURCES = (*DEPLOYED, "istio", "envoy")
 """Sources whose files decide what runs. All others describe it."""
+_UNITS = (
+    *(("d", 86_400), ("h", 3_600), ("m", 60), ("s", 1), ("ms", 0.001)),
+    *(("GiB", 2**30), ("GB", 10**9), ("MiB", 2**20), ("MB", 10**6), ("KiB", 2**10), ("B", 1)),
+    ("", 1),
+)
+"""The units to write a number in, the largest of each dimension first."""
 
 
 class DraftValues:
@@ -58,7 +68,7 @@ class DraftValues:
             return False
         if equal(manifest_value, drafted, str(written[-1])):
             return True
-        return written[-1] == "technology" and self._are_compatible(manifest_value, drafted)
+        return written[-1] == "technology" and self._are_compatible(written, source)
 
     def says_more(self, written: Path, source: Path) -> bool:
         """Return whether the manifest's technology is more specific than the draft's, by version or by variant."""
@@ -68,10 +78,10 @@ class DraftValues:
         drafted = value_at(self._draft.data, source)
         if equal(manifest_value, drafted, "technology"):
             return len(manifest_value.partition("@")[2]) > len(drafted.partition("@")[2])
-        return self._is_variant(manifest_value, drafted)
+        return self._is_variant(self._written, written, drafted)
 
-    def setting_for(self, written: Path, component: Path) -> tuple[str, bool] | None:
-        """Return the imported setting that implies the manifest's field at `written`, and whether both agree.
+    def setting_for(self, written: Path, component: Path) -> tuple[str, bool, str] | None:
+        """Return the imported setting that implies the field at `written`, whether both agree, and the implied value.
 
         For example, `max_connections` implies `connections.max`. Return None if no explicit setting implies the field.
         """
@@ -90,7 +100,8 @@ class DraftValues:
         )
         key = next(sufficient_keys, explicit_keys[0])  # it may take several settings together
         manifest, _ = self._manifests
-        return key, equal(_validated_value_at(manifest, written), implied_value, field)
+        is_same = equal(_validated_value_at(manifest, written), implied_value, field)
+        return key, is_same, "" if is_same else _as_written(implied_value, written)
 
     @cached_property
     def _manifests(self) -> tuple[Manifest | None, Manifest | None]:
@@ -101,19 +112,25 @@ class DraftValues:
     def _catalogue(self) -> Catalogue:
         return Catalogue()
 
-    def _are_compatible(self, written: str, drafted: str) -> bool:
+    def _are_compatible(self, written: Path, source: Path) -> bool:
         """Return whether one technology is a variant of the other, as a managed PostgreSQL is, and versions agree."""
-        is_related = self._is_variant(written, drafted) or self._is_variant(drafted, written)
+        declared = value_at(self._written.data, written)
+        drafted = value_at(self._draft.data, source)
+        is_related = self._is_variant(self._written, written, drafted) or self._is_variant(
+            self._draft, source, declared
+        )
         if not is_related:
             return False
         # Use the same name on both sides, so that only the versions are compared.
-        name, _, _ = written.partition("@")
+        name, _, _ = declared.partition("@")
         _, separator, drafted_version = drafted.partition("@")
-        return equal(written, name + separator + drafted_version, "technology")
+        return equal(declared, name + separator + drafted_version, "technology")
 
-    def _is_variant(self, variant: str, base: str) -> bool:
-        """Return whether `variant` is the technology `base`, or is derived from it."""
-        return self._catalogue.resolve(base) in self._catalogue.running(variant).lineage
+    def _is_variant(self, document: Document, path: Path, base: str) -> bool:
+        """Return whether the technology at the path is `base`, or is derived from it."""
+        mode = value_at(document.data, (*path[:-1], "mode"))  # such as the engine of a managed database
+        running = self._catalogue.running(value_at(document.data, path), mode if isinstance(mode, str) else None)
+        return self._catalogue.resolve(base) in running.lineage
 
     def _with_settings(self, component: Path, keys: tuple[str, ...]) -> Any:
         """Return the spec of a drafted component with only these of its settings applied to its fields."""
@@ -127,6 +144,20 @@ class DraftValues:
             system = workspace.systems.get("draft")
             self._spec_cache[component, keys] = system and system.components[str(component[1])].spec
         return self._spec_cache[component, keys]
+
+
+def _as_written(value: object, path: Path) -> str:
+    """Return a canonical value as YAML for the field at `path`, or "" if no short text has exactly that value."""
+    plan = plan_at(path)
+    if isinstance(value, bool | str):
+        return flow(value)
+    if not isinstance(value, int | float) or not plan or not math.isfinite(value):
+        return ""
+    for unit, factor in _UNITS:
+        number = value / factor
+        if number >= 1 and number.is_integer() and can_read(plan, f"{number:.0f}{unit}" if unit else int(number)):
+            return f"{number:.0f}{unit}"
+    return ""
 
 
 def _validated_value_at(manifest: Manifest | None, path: Path) -> Any:

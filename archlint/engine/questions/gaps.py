@@ -23,7 +23,7 @@ from archlint.engine.findings.scope import Unevaluated
 from archlint.engine.questions.answered import has_known_speed, is_worth_asking
 from archlint.engine.questions.capacities import needed_capacity
 from archlint.engine.questions.open_loads import LOAD_FIELDS, open_loads, publishes_without_share
-from archlint.engine.questions.scope import QuestionScope
+from archlint.engine.questions.scope import QuestionScope, unrelated_components
 from archlint.engine.questions.specific import elements_pointing_to_risk
 from archlint.engine.questions.technologies import likely_technologies, question_on_technology
 from archlint.engine.questions.unlikely import is_typical_at, needs_no_objective
@@ -31,7 +31,7 @@ from archlint.engine.questions.wording import question_at, route_pattern, stated
 from archlint.engine.running.subjects import subjects_of
 from archlint.knowledge.questions import FieldQuestion, OrdinaryAnswer, field_questions, ordinary_answers
 from archlint.manifest.absent import present
-from archlint.manifest.field_paths import FieldPathError, field_keys, first_key, parse_route, resolve
+from archlint.manifest.field_paths import FieldPathError, field_keys, first_key, format_route, parse_route, resolve
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.plugin import Check, Trait
@@ -51,7 +51,7 @@ from archlint.system.elements import (
 lazy from archlint.analysis.analyses import Analyses
 lazy from archlint.engine.live.joining import JoinedManifest
 lazy from archlint.engine.questions.deadlines import questions_on_deadlines
-lazy from archlint.engine.questions.missing_users import MissingUser, missing_users, missing_users_of
+lazy from archlint.engine.questions.missing_users import MissingUser, likely_user, missing_users, missing_users_of
 lazy from archlint.engine.questions.plans import questions_on_plans
 lazy from archlint.engine.questions.scheduled_tasks import likely_schedulers
 
@@ -72,7 +72,7 @@ _CALLER = FieldQuestion(
     harm=3,
     when=2,
     who="code",
-    explanation="Replace CALLER with its name.",
+    explanation="Change the caller if needed.",
 )
 _CALLEES = FieldQuestion(
     kind="callees",
@@ -192,7 +192,9 @@ class GapFinder:
         self._codes = {check.code for check in checks}
         self._codes_of_unused = [check.code for check in checks if Trait.UNUSED_COMPONENT in check.traits]
         self._draft = draft
-        not_production = draft.not_production if draft else ()
+        not_production = draft.not_production if draft else set()
+        if draft and draft.named and only is None:
+            not_production = {*not_production, *unrelated_components(system, draft.unnamed)}
         self._scope = QuestionScope(system, not_production, only, draft.state_stores if draft else ())
         self._max_places = _MAX_CANDIDATES if only is None else None
         self._codes_of_topics = [check.code for check in checks if check.asks == "consumes"]
@@ -292,7 +294,11 @@ class GapFinder:
         question = question_at(
             self._system, callee.path, words, reach=1, codes=self._codes_of_unused, count=len(self._unused)
         )
-        line = AnswerLine("services.CALLER.calls", words.example, words.explanation)
+        if caller := likely_user(callee):
+            route = format_route((*caller.path, "calls"), self._system.document.data)
+            line = AnswerLine(route, words.example, words.explanation)
+        else:
+            line = AnswerLine(question.path, explanation="Add its caller under `services`, or remove it.")
         question = replace(question, answer_lines=(line,), at_stake=_UNTIL_DECLARED)
         return MissedFieldQuestion(words.kind, question, _weight(words, reach=1))
 
@@ -574,7 +580,8 @@ class GapFinder:
             example = f"{{entry: {self._likely_entry()}, slo: 99.9%}}"
             question = question_at(system, path, replace(words, example=f"{{main: {example}}}"), reach=2, count=count)
             # A pasted `flows: ...` would be valid as it is, so `--fix` couldn't flag its example values.
-            question = replace(question, answer_lines=(AnswerLine("flows.main", example),))
+            line = AnswerLine("flows.main", example if system.components else "")  # a flow needs an entry
+            question = replace(question, answer_lines=(line,))
         else:
             question = question_at(system, path, words, reach=2, count=count)
         if present(system.spec.slo) is not None:
@@ -585,10 +592,11 @@ class GapFinder:
         return replace(question, at_stake=at_stake, in_short=at_stake, is_general=is_general)
 
     def _likely_entry(self) -> str:
-        """Return the name of the service with the most dependencies that no other service calls, or a placeholder."""
+        """Return the service with the most dependencies that no other service calls, or else any component."""
         services = filter(self._scope.includes, self._system.services.values())
         entry = max(filter(_may_be_entry, services), key=lambda service: len(service.outgoing), default=None)
-        return "SERVICE" if entry is None else entry.name
+        names = (*self._system.services, *self._system.components, "SERVICE")
+        return names[0] if entry is None else entry.name
 
 
 def _timed_consumers(elements: Iterable[Element]) -> list[Component]:

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Container
+from collections.abc import Collection, Container
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.technology import has_terraform_lock_key
 from archlint.engine.questions.wording import stated_at
-from archlint.system.elements import Call, Client, Component, Datastore, Element, Flow, Service, System
+from archlint.system.elements import Call, Client, Component, Datastore, Element, Flow, Job, Network, Service, System
 
 _FIELDS_OF_API_DOCUMENT = frozenset(("api", "description"))
+_MAX_UNRELATED = 10
+"""With more components than this beside those of a manifest, the files deploy more than the manifest's system."""
 
 
 class QuestionScope:
@@ -24,7 +26,7 @@ class QuestionScope:
     ) -> None:
         self._only = only
         of_terraform = {store for store in system.datastores.values() if _is_only_for_terraform(store, state_stores)}
-        self._left_out = _left_out(system, not_production) | of_terraform
+        self._left_out = _left_out(system, not_production) | of_terraform | about_to_be_linked(system)
 
     def includes(self, element: Element) -> bool:
         if self._only is not None and element not in self._only:
@@ -35,6 +37,31 @@ class QuestionScope:
             return False
         component = element.entry if isinstance(element, Flow) else element.component
         return component is None or component.host not in self._left_out
+
+
+def about_to_be_linked(system: System) -> set[Component]:
+    """Return the imported components that lose their name if the suggested `deployed` lines are pasted."""
+    orphans = system.document.layers.orphans if system.document.layers else ()
+    return {system.components[orphan.likely] for orphan in orphans if orphan.likely in system.components}
+
+
+def unrelated_components(system: System, unnamed: Collection[str]) -> set[str]:
+    """Return the imported components that have nothing to do with those that the manifest names, if they are many.
+
+    A service that sends or consumes messages always counts as related, because it may duplicate a write.
+    """
+    if len(unnamed) <= _MAX_UNRELATED:
+        return set()
+    parts = [part for part in system.components.values() if not isinstance(part, Client)]
+    own = [part for part in parts if part.host.name not in unnamed]
+    stores = (part for part in postorder(own, _dependencies) if not isinstance(part, Service | Network))
+    users = [
+        edge.source for part in (*own, *stores) for edge in part.incoming if isinstance(edge.source, Service | Job)
+    ]
+    messaging = [service for service in system.services.values() if service.consumes or service.publishes]
+    related = {part.host.name for part in postorder([*own, *users, *messaging], _dependencies)}
+    unrelated = set(unnamed) - related
+    return unrelated if len(unrelated) > _MAX_UNRELATED else set()
 
 
 def _is_only_for_terraform(store: Datastore, state_stores: Container[str]) -> bool:

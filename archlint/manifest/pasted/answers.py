@@ -11,11 +11,13 @@ from msgspec.structs import replace
 from archlint.manifest.fast_path.plans import plan_at
 from archlint.manifest.fast_path.specs import can_read
 from archlint.manifest.field_paths import FieldPathError, format_route, parse_route
+from archlint.manifest.layers import DEPLOYED
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.overrides import REMOVE, OverrideError, parse_value, path_to_set
 from archlint.manifest.pasted.adding import ConflictError, with_answer
 from archlint.manifest.pasted.scanning import PastedLine
 from archlint.manifest.pasted.wrapping import indented, valid_readings
+from archlint.manifest.spelling import only_spelling
 from archlint.manifest.text.literals import as_typed
 from archlint.manifest.text.problems import Path, Problem
 from archlint.manifest.text.reader import Document, read
@@ -146,13 +148,28 @@ def _read_answer(line: PastedLine, manifest: Document, joined: Document) -> tupl
     changes_manifest = value_at(answered.data, written_path) != value_at(manifest.data, written_path)
     if changes_manifest:
         _reject_if_inside_anchor(written_path, manifest)
+    if topic := _new_dead_letter_topic(path, value, joined):
+        answered, _ = _added(topic, {}, answered, joined)
     return PastedAnswer(written_path, value, text), answered
+
+
+def _new_dead_letter_topic(path: Path, value: object, joined: Document) -> Path:
+    """Return the path of the dead-letter topic that an answer names, if its broker has no topic of a similar name."""
+    if path[-1] != "dead_letter" or not isinstance(value, str):
+        return ()
+    broker, _, name = value.partition("/")
+    topics = value_at(joined.data, ("brokers", broker, "topics"))
+    if not name or not isinstance(topics, dict) or name in topics or only_spelling(name, topics):
+        return ()
+    return "brokers", broker, "topics", name
 
 
 def _added(path: Path, value: Any, manifest: Document, joined: Document) -> tuple[Document, Path]:
     """Return the manifest with the value in its tree, and the value's path there."""
+    overwrites = _resolves_mismatch(path, value, joined)
     try:
-        tree, written_path = with_answer(manifest.data, joined.data, path, long_form_at(path, value))
+        long_form = long_form_at(path, value)
+        tree, written_path = with_answer(manifest.data, joined.data, path, long_form, overwrites=overwrites)
     except ConflictError as conflict:
         if conflict.path[: len(path)] == path and (updated := _with_cited_number(path, value, manifest, joined)):
             return updated
@@ -160,6 +177,16 @@ def _added(path: Path, value: Any, manifest: Document, joined: Document) -> tupl
         reason = f"`{format_route(conflict.path, joined.data)}` is already set to `{existing}`"
         raise RejectionError(reason, _REMOVE_ONE, conflict.path) from None
     return replace(manifest, data=tree), written_path
+
+
+def _resolves_mismatch(path: Path, value: Any, joined: Document) -> bool:
+    """Return whether the value replaces one that has no effect: a name that no file has, or what a file overrides."""
+    if joined.layers is None:
+        return False
+    if any(path == (*orphan.path, DEPLOYED) for orphan in joined.layers.orphans):
+        return True
+    overridden = (copy for copy in joined.layers.copies if path == copy.path and copy.deployed)
+    return any(parse_value(path[-1], copy.deployed) == value for copy in overridden)
 
 
 def _with_cited_number(path: Path, value: Any, manifest: Document, joined: Document) -> tuple[Document, Path] | None:
@@ -283,8 +310,11 @@ def _needs_quotes(path: Path, manifest: Document) -> bool:
 
 
 def _reject_if_inside_anchor(path: Path, manifest: Document) -> None:
-    """Reject a path that leads into an anchor in use, because its aliases would get the answer too."""
-    anchors = set(manifest.spans.nodes.targets.values())
+    """Reject a path that leads into a list or value that is an anchor in use: its aliases would get the answer too.
+
+    A mapping can keep its anchor under `<<`.
+    """
+    anchors = set(manifest.spans.nodes.targets.values()).difference(manifest.spans.nodes.mappings)
     for length in range(1, len(path) + 1):
         holder = path[:length]
         if manifest.spans.node(holder) in anchors:
@@ -299,7 +329,9 @@ def _reject_overruled(answers: Mapping[PastedLine, PastedAnswer], before: Docume
     assert after.layers is not None
     # A copy is a field that both the manifest and the deployment files set.
     known = {copy.written for copy in before.layers.copies}
-    new_copies = [copy for copy in after.layers.copies if copy.written not in known]
+    # A link to a workload is still right if it shows that other values differ.
+    linked = {answer.path[:2] for answer in answers.values() if answer.path[2:] == (DEPLOYED,)}
+    new_copies = [copy for copy in after.layers.copies if copy.written not in known and copy.path[:2] not in linked]
     for copy in new_copies:
         if not copy.is_same:
             reason = f"the deployment files already set `{copy.field}` to {copy.drafted}"
