@@ -68,6 +68,7 @@ class SystemChecker:
         self._timeout = timeout
         self._distributions = distributions
         self._analyses_without = analyses_without
+        self._certain_above: dict[Severity, Analyses | None] = {}
         self.clear_in: Counter[System] = Counter()
         self.fired_in: Counter[System] = Counter()
         self.ties: set[tuple[System, System]] = set()
@@ -101,10 +102,8 @@ class SystemChecker:
                 partial(self._rerun_without_values, settings, systems),
             )
         outcomes = _apply_configured_profile(settings, outcomes, self._analyses)
-        if self._origins is not None and (guessed := self._origins.guessed):
-            outcomes = lower_findings_from_guesses(
-                outcomes, guessed, partial(self._rerun_without_guessed, settings, systems)
-            )
+        if self._origins is not None:
+            outcomes = self._lower_for_inferred_links(outcomes, self._origins, settings, systems)
         if self._is_affected is not None:
             outcomes = _drop_info_findings(outcomes, settings.severities)
         objectives = self._analyses.objectives
@@ -162,19 +161,24 @@ class SystemChecker:
         analyses = self._analyses_without(paths) if self._analyses_without else None
         return None if analyses is None else self._run_selected_checks(settings, systems, codes, analyses)
 
-    def _rerun_without_guessed(
-        self, settings: Settings, systems: list[System], codes: Collection[str]
-    ) -> Outcomes | None:
-        """Run the checks on copies of the systems without guessed calls; None if there are no such copies."""
-        if (certain := self._without_guessed_calls) is None:
-            return None
-        outcomes = self._run_selected_checks(settings, systems, codes, certain)
-        return _apply_configured_profile(settings, outcomes, certain)
+    def _lower_for_inferred_links(
+        self, outcomes: Outcomes, origins: Origins, settings: Settings, systems: list[System]
+    ) -> Outcomes:
+        """Lower what rests on a guessed link to info, and what rests on a mere address to a warning."""
+        for links, floor in ((origins.guessed, Severity.INFO), (origins.unconfirmed, Severity.WARNING)):
+            codes = {raised.check.code for raised in outcomes.raised if raised.severity > floor and raised.check.harm}
+            certain = self._without_links(links, floor) if links and codes else None
+            if certain is not None:
+                rerun = self._run_selected_checks(settings, systems, codes, certain)
+                rerun = _apply_configured_profile(settings, rerun, certain)
+                outcomes = lower_findings_from_guesses(outcomes, rerun, links, floor)
+        return outcomes
 
-    @cached_property
-    def _without_guessed_calls(self) -> Analyses | None:
-        """Return the analyses of the systems without their guessed calls, or None if they cannot be built."""
-        return self._analyses_without(self._origins.guessed) if self._analyses_without and self._origins else None
+    def _without_links(self, links: Mapping[System, list[Path]], floor: Severity) -> Analyses | None:
+        """Return the analyses without the links that justify no more than `floor`, or None if they cannot be built."""
+        if floor not in self._certain_above:
+            self._certain_above[floor] = self._analyses_without(links) if self._analyses_without else None
+        return self._certain_above[floor]
 
     @cached_property
     def _origins(self) -> Origins | None:

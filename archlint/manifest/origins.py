@@ -22,6 +22,12 @@ ORIGINS = "origins"
 COMMON = " (commonly kept)"
 """Marks a default that nearly every system leaves as it is."""
 ESTIMATED = "estimated"
+FROM_ADDRESS = f"{ESTIMATED} from an address"
+"""The origin of a call's target if the caller is only known to have its address."""
+RATE_ONLY = f"{ESTIMATED} rate only"
+"""The origin of a call's target if the call is known to exist, but not how often it is made."""
+RATE_FIELDS = frozenset({"rate", "every", "share", "per_request", "in"})
+"""The fields that say how often a call or publish is made."""
 _SYSTEM = ("system",)
 _WITH_OWN_ORIGINS = (*COMPONENTS, "flows")
 _EDGE_TARGETS = (("calls", "to"), ("depends_on", "on"), ("publishes", "to"))
@@ -56,12 +62,22 @@ class ValueOrigin(Struct, frozen=True):
 
     @property
     def is_assumed(self) -> bool:
-        """Return whether the value is a default or an estimate, other than a guessed target."""
-        return (self.is_default or self.is_estimate) and not self.is_guess
+        """Return whether the value is a default or an estimate, other than an inferred target."""
+        return (self.is_default or self.is_estimate) and not self.is_inferred_target
 
     @property
     def is_guess(self) -> bool:
-        """Return whether the target of a call, dependency or publish is estimated, so the edge may not exist."""
+        """Return whether less than the caller's own address suggests a link, such as a permission or shared file."""
+        return self.is_inferred_target and self.title not in (FROM_ADDRESS, RATE_ONLY)
+
+    @property
+    def may_not_exist(self) -> bool:
+        """Return whether the value is the target of a link that nothing has confirmed."""
+        return self.is_inferred_target and self.title != RATE_ONLY
+
+    @property
+    def is_inferred_target(self) -> bool:
+        """Return whether the value is the target of a call, dependency or publish that no file declares."""
         # The slice skips the list index: ("calls", 0, "to") gives ("calls", "to").
         return self.is_estimate and self.path[-3::2] in _EDGE_TARGETS
 
@@ -123,6 +139,16 @@ def origins_of(document: Document) -> dict[Path, ValueOrigin]:
     # An `origins` entry never overrides a deployment file.
     declared = {path: origin for path, origin in origins.items() if path not in layers.drafted}
     return declared | {path: ValueOrigin(path, text) for path, text in drafted.items()}
+
+
+def inferred_links(document: Document) -> dict[Path, ValueOrigin]:
+    """Return the origin of each inferred link that nobody has given a rate, by the link's path."""
+    links = {path[:-1]: origin for path, origin in origins_of(document).items() if origin.is_inferred_target}
+    return {path: origin for path, origin in links.items() if not _has_rate(value_at(document.data, path))}
+
+
+def _has_rate(link: object) -> bool:
+    return isinstance(link, dict) and not RATE_FIELDS.isdisjoint(link)
 
 
 def unused_origin_routes(document: Document) -> Iterator[tuple[Path, str]]:
@@ -258,6 +284,7 @@ def without_values(document: Document, paths: list[Path]) -> Document | None:
         for path in sorted(set(paths), key=_path_sort_key, reverse=True):
             with suppress(KeyError, IndexError):
                 tree.remove(path)
+                document = _without_origins_of_item(document, path)
         document = replace(document, data=tree.data)
         data = tree.data
         problems = validate(document)[1]
@@ -268,6 +295,22 @@ def without_values(document: Document, paths: list[Path]) -> Document | None:
         if any(len(path) < 3 for path in paths):
             break
     return None
+
+
+def _without_origins_of_item(document: Document, removed: Path) -> Document:
+    """Return the document with the drafted origins of the items after a removed list item moved up by one."""
+    index = removed[-1]
+    if document.layers is None or not isinstance(index, int):
+        return document
+    depth = len(removed) - 1
+    origins = {}
+    for path, text in document.layers.origins.items():
+        position = path[depth] if len(path) > depth and path[:depth] == removed[:depth] else None
+        if not isinstance(position, int) or position < index:
+            origins[path] = text
+        elif position > index:
+            origins[(*path[:depth], position - 1, *path[depth + 1 :])] = text
+    return replace(document, layers=replace(document.layers, origins=origins))
 
 
 def _exactness(route: str) -> tuple[bool, int]:

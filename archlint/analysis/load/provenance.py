@@ -41,7 +41,7 @@ def all_estimates(systems: Iterable[System]) -> list[str]:
 
 def _estimated_paths(systems: Iterable[System]) -> list[Path]:
     origins = (origin for system in systems for origin in _origins(system).values())
-    return [origin.path for origin in origins if origin.is_estimate and not origin.is_guess]
+    return [origin.path for origin in origins if origin.is_estimate and not origin.is_inferred_target]
 
 
 def _describe(paths: Iterable[Path], most: int) -> list[str]:

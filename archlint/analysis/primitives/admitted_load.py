@@ -89,7 +89,7 @@ def _calls_allowed_by_limit(caller: Service, target: Component) -> float | None:
     if limit is None or caller.consumes:
         return None
     calls = [call for call in caller.calls if target in call.targets]
-    if not all(call.follows_request for call in calls):
+    if not all(call.follows_request and not call.is_inferred for call in calls):
         return None
     return limit * sum(float(call.spec.share * call.spec.per_request) * _share_of_operation(call) for call in calls)
 

@@ -1,12 +1,12 @@
 """Lowers the severity of findings that depend on guessed calls.
 
-A guessed call may rank a finding, but is never its only reason. The checks that warned run again without the guessed
-calls, and no finding stays more severe than it is in that run.
+A guessed call may rank a finding, but is never its only reason. An address of the caller's own may be the reason for a
+warning, but not for an error. Neither carries load, which the load model sees to.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from operator import attrgetter
 
 from msgspec.structs import replace
@@ -19,21 +19,17 @@ from archlint.system.elements import Dependency, Path, System
 
 
 def lower_findings_from_guesses(
-    outcomes: Outcomes, guessed: Mapping[System, list[Path]], rerun: Callable[[set[str]], Outcomes | None]
+    outcomes: Outcomes, second_run: Outcomes, guessed: Mapping[System, list[Path]], floor: Severity
 ) -> Outcomes:
-    """Return the outcomes with each finding no more severe than it is without the guessed calls.
+    """Return the outcomes with each finding above `floor` no more severe than it is without the guessed calls.
 
-    `rerun` runs the checks of some codes on the systems without their guessed calls.
+    `second_run` has the outcomes of those findings' checks on the systems without these calls.
     """
-    codes = {raised.check.code for raised in outcomes.raised if raised.severity > INFO and raised.check.harm}
-    second_run = rerun(codes) if codes else None
-    if second_run is None:
-        return outcomes
     certain = _index_for_matching(second_run.raised, outcomes.raised)
 
     def lower_severity(raised: Raised) -> Raised:
         """Return the finding with at most its severity in the second run. If it is lowered, name the guess."""
-        if raised.check.code not in codes or raised.severity == INFO:
+        if not raised.check.harm or raised.severity <= floor:
             return raised
         without_guesses = (
             certain.get(_identity_with_message(raised))
@@ -41,8 +37,10 @@ def lower_findings_from_guesses(
             or certain.get(_identity_without_place(raised))
         )
         if without_guesses is not None and without_guesses.severity >= raised.severity:
+            if floor > INFO:  # a message may name a call that is likely to exist
+                return raised
             return replace(raised, finding=_with_certain_wording(raised.finding, without_guesses.finding))
-        severity = None if without_guesses is None else without_guesses.severity
+        severity = floor if without_guesses is None else max(floor, without_guesses.severity)
         return _lower_and_name_guess(raised, severity, _nearest_guess(raised, guessed))
 
     return replace(outcomes, raised=list(map(lower_severity, outcomes.raised)))
@@ -65,8 +63,8 @@ def _index_for_matching(second_run: list[Raised], first_run: list[Raised]) -> di
     return index
 
 
-def _lower_and_name_guess(raised: Raised, severity: Severity | None, edge: Dependency | None) -> Raised:
-    """Lower the finding to `severity` (info for None), and add the guessed dependency to its assumptions."""
+def _lower_and_name_guess(raised: Raised, severity: Severity, edge: Dependency | None) -> Raised:
+    """Lower the finding to `severity`, and add the guessed dependency to its assumptions."""
     guess = "a call that archlint only inferred"
     if edge:
         guess = f"'{edge.source.label}' depends on '{edge.targets[0].label}' (inferred, not declared)"

@@ -65,14 +65,20 @@ class Origins:
 
     @cached_property
     def guessed(self) -> Mapping[System, list[Path]]:
-        """Return the paths of the calls that are guesses and may not exist, by system."""
-        calls_by_system = {}
-        for system, origins in self._by_system.items():
-            # The origin is on the call's target field, so its parent is the call.
-            calls = [path[:-1] for path, origin in origins.items() if origin.is_guess]
-            if calls:
-                calls_by_system[system] = calls
-        return calls_by_system
+        """Return the paths of the links that only a permission or shared configuration suggests, by system."""
+        return self._inferred_links(lambda origin: origin.is_guess)
+
+    @cached_property
+    def unconfirmed(self) -> Mapping[System, list[Path]]:
+        """Return the paths of the guessed links, and of the calls that only an address suggests, by system."""
+        return self._inferred_links(lambda origin: origin.may_not_exist)
+
+    def _inferred_links(self, is_wanted: Callable[[ValueOrigin], bool]) -> Mapping[System, list[Path]]:
+        links = {
+            system: [path for path, origin in system.inferred_links.items() if is_wanted(origin)]
+            for system in self._by_system
+        }
+        return {system: paths for system, paths in links.items() if paths}
 
     def annotate_findings(
         self,

@@ -23,7 +23,15 @@ from archlint.engine.teams.accepted_risks import as_export_entry
 from archlint.engine.teams.exported_settings import settings_that_are_read
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.layers import FROM
-from archlint.manifest.origins import COMMON, ORIGINS, elements_with_origins, origins_of, place_of_origin
+from archlint.manifest.origins import (
+    COMMON,
+    FROM_ADDRESS,
+    ORIGINS,
+    RATE_ONLY,
+    elements_with_origins,
+    origins_of,
+    place_of_origin,
+)
 from archlint.manifest.text.credentials import HIDDEN, holds_credentials, names_a_secret, without_credentials
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
@@ -42,7 +50,9 @@ _LOCAL_PATH = re.compile(
     r"|(?<![\w:/.*-])(?:file:/*|~/|\.{1,2}/)[^\s,;)`'\"]+"
     r"|(?<![\w:/.-])[\w./-]+\.(?:ya?ml|json|toml|tf|tfvars|hcl|tpl|env|md|pdf|conf|properties|py|js|ts|go|rb|java)\b(?::\d+)?"
 )
-_KIND_OF_ORIGIN = re.compile(r"default of [^,/\\]+|measured(?: on)? \d{4}-\d\d-\d\d|[a-z]+")
+_KIND_OF_ORIGIN = re.compile(
+    rf"default of [^,/\\]+|measured(?: on)? \d{{4}}-\d\d-\d\d|{FROM_ADDRESS}|{RATE_ONLY}|[a-z]+"
+)
 
 
 def export_text(

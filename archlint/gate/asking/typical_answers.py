@@ -18,7 +18,6 @@ from archlint.gate.matching.finding_keys import key_of
 from archlint.gate.snapshots.rewriting import rewritten
 from archlint.knowledge.questions import ordinary_answers
 from archlint.manifest.field_paths import format_route
-from archlint.manifest.origins import origins_of
 from archlint.plugin import WARNING
 from archlint.system.elements import Call, Element, Item
 lazy from archlint.engine.findings.results import Question, Report
@@ -66,18 +65,18 @@ class TypicalAnswers:
             only=self._touched,
         )
         candidates = finder.typical_risks()
-        old_guesses = self._old_guessed_links()
+        guesses = self._links_without_questions()
         for is_new in (True, False):
             for candidate in candidates:
-                askable = (path for path in candidate.paths if _link_around(path) not in old_guesses)
+                askable = (path for path in candidate.paths if _link_around(path) not in guesses)
                 if paths := tuple(path for path in askable if self._always_counts(path) == is_new):
                     yield replace(candidate, paths=paths), is_new
 
-    def _old_guessed_links(self) -> set[Path]:
-        """Return the paths of the guessed calls and dependencies that the change neither adds nor configures."""
+    def _links_without_questions(self) -> set[Path]:
+        """Return the paths of the unconfirmed links, and of the vague ones that the change neither adds nor edits."""
         edited = {_link_around(edit.head.path) for edit in self._edits if edit.head}
-        guessed = _guessed_links(self._touched, self._system.document)
-        return {path for path in guessed if path not in edited and not self._is_new(path)}
+        old = {path for path in _vague_links(self._touched) if path not in edited and not self._is_new(path)}
+        return old | {path for path, origin in self._system.inferred_links.items() if origin.may_not_exist}
 
     def _unevaluated(self) -> Unevaluated:
         """Return the touched elements that lack fields, by check code and missing fields.
@@ -132,14 +131,13 @@ class TypicalAnswers:
         return next(self._edits_by_path[owner] for owner in owners if owner in self._edits_by_path)
 
 
-def _guessed_links(elements: Iterable[Element], document: Document) -> Iterator[Path]:
-    """Yield the paths of the links that the files only suggest, for example by the target's address."""
-    estimated = {path[:-1] for path, origin in origins_of(document).items() if origin.is_guess}
+def _vague_links(elements: Iterable[Element]) -> Iterator[Path]:
+    """Yield the paths of the imported links that don't say what they do: calls without `access`, and dependencies."""
     for link in elements:
         if not isinstance(link, Item) or not link.is_imported:
             continue
-        is_only_an_address = isinstance(link, Call) and link.spec.access is None
-        if is_only_an_address or link.path in estimated or "depends_on" in link.path[2:]:
+        has_no_access = isinstance(link, Call) and link.spec.access is None
+        if has_no_access or "depends_on" in link.path[2:]:
             yield link.path
 
 

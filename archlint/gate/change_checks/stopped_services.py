@@ -14,7 +14,6 @@ from archlint.engine.findings.places import route_of
 from archlint.engine.live.links.deployed_backends import guessed_flows
 from archlint.gate.change_checks.lost_links import name_in, systems_around
 from archlint.gate.change_checks.runs import ChangeCheckRun, line_origin, run_change_checks
-from archlint.manifest.origins import origins_of
 from archlint.production.edited_fields import STOPPED, EditedField
 from archlint.system.elements import Component, Dependency, Flow, System
 lazy from archlint.gate.matching.systems import SystemPair
@@ -54,7 +53,7 @@ def _flows_taken_down(service: Component, lost: Sequence[Component], flows: Sequ
     """Return the flows that fail without the `lost` services, on a path that this service could have served."""
     graph = RequestGraph()
     system = service.system
-    guessed_links = {path[:-1] for path, origin in origins_of(system.document).items() if origin.is_guess}
+    guessed_links = {path for path, origin in system.inferred_links.items() if origin.is_guess}
 
     def is_known(edge: Dependency) -> bool:
         return edge.source.system is not system or edge.item.path not in guessed_links

@@ -9,6 +9,7 @@ from archlint.importers.drafting.data import FinishedDraft, fields_of
 from archlint.importers.drafting.draft import INSTANCES, Branch, Component, Draft, Leaf, Listing
 from archlint.importers.drafting.notes import undefined_dependency
 from archlint.manifest.models import SECTIONS
+from archlint.manifest.origins import FROM_ADDRESS, RATE_ONLY
 from archlint.manifest.text.problems import Path
 
 _INSTANCES_OF = {"services": "replicas", "jobs": "replicas", "networks": "nodes"}
@@ -133,7 +134,9 @@ def _turn_invalid_calls_into_dependencies(draft: Draft, component: Component, va
         if "calls" in valid_fields and (target is None or target.section not in ("brokers", "jobs", "clients")):
             kept.append(call)
         elif target is None or target.name != component.name:
-            component.depend(str(target_name.value), target_name.origin)
+            # A dependency has no rate, so only a guess stays marked.
+            is_guess = target_name.origin.basis not in (FROM_ADDRESS, RATE_ONLY)
+            component.depend(str(target_name.value), target_name.origin if is_guess else call.origin)
     calls.items[:] = kept
     if not kept:
         del component._branch.fields["calls"]

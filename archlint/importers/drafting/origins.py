@@ -46,9 +46,9 @@ def _derived_fields(origins: Mapping[Path, Origin], data: dict[str, Any]) -> Ite
         # The lists `on` and `zones` count as single values.
         if isinstance(value, dict) or (isinstance(value, list) and path[-1] not in ("on", "zones")):
             continue
-        # A link's target is only listed if the link itself is a guess.
+        # A link's target is only listed if the link itself is inferred.
         is_link_target = path[-1] in ("to", "from", "on") and isinstance(value, str)
-        if is_link_target and not ValueOrigin(path, origin.basis).is_guess:
+        if is_link_target and not ValueOrigin(path, origin.basis).is_inferred_target:
             continue
         if ORIGINS in fields_of(str(path[0])):
             yield path[:owner_depth], path[owner_depth:], origin

@@ -104,13 +104,13 @@ def _draft_dependencies(component: Component, part: Part, draft: Draft) -> None:
             name, _, domain = address.host.partition(".")
             callee = draft.find(name) if "." not in domain or ".svc" in domain else None  # not `api.stripe.com`
             if callee is not None and callee.name != component.name:
-                component.call(callee.name, setting.origin)
+                component.call_by_address(callee.name, setting.origin)
     for key, resource in part["resources"].items():
         target = _draft_resource(component, key, resource, draft)
         if target is not None and target != component.name:
             # A resource that a container refers to is called. One that is only declared is a plain dependency.
             if key in used:
-                component.call(target, used[key])
+                component.call_without_rate(target, used[key])
             else:
                 component.depend(target, resource.origin)
 

@@ -12,6 +12,7 @@ from archlint.manifest.fast_path.plans import plan_at
 from archlint.manifest.fast_path.specs import can_read
 from archlint.manifest.field_paths import FieldPathError, format_route, parse_route
 from archlint.manifest.models import SECTIONS
+from archlint.manifest.origins import ORIGINS, RATE_FIELDS, RATE_ONLY, place_of_origin
 from archlint.manifest.overrides import REMOVE, OverrideError, parse_value, path_to_set
 from archlint.manifest.pasted.adding import ConflictError, with_answer
 from archlint.manifest.pasted.scanning import PastedLine
@@ -143,10 +144,27 @@ def _read_answer(line: PastedLine, manifest: Document, joined: Document) -> tupl
             value = _respelt(value, written_path, excerpt)
             answered, written_path = _added(path, value, manifest, joined)
         _reject_invalid(_excerpt(answered, written_path))
+    answered = _with_call_still_unrated(path, answered, joined)
     changes_manifest = value_at(answered.data, written_path) != value_at(manifest.data, written_path)
     if changes_manifest:
         _reject_if_inside_anchor(written_path, manifest)
     return PastedAnswer(written_path, value, text), answered
+
+
+def _with_call_still_unrated(path: Path, answered: Document, joined: Document) -> Document:
+    """Return the manifest with an origin for the inferred call that the answer at `path` adds without a rate.
+
+    A declared call counts once per request, which an answer about its timeout or retries doesn't say.
+    """
+    call = path[:4]
+    if joined.layers is None or call[2:3] != ("calls",) or len(path) <= 4 or path[4] in RATE_FIELDS:
+        return answered
+    target = (*call, "to")
+    if target not in joined.layers.origins:
+        return answered
+    holder, route = place_of_origin(target, joined.data or {})
+    tree, _ = with_answer(answered.data, joined.data, (*holder, ORIGINS, route), RATE_ONLY)
+    return replace(answered, data=tree)
 
 
 def _added(path: Path, value: Any, manifest: Document, joined: Document) -> tuple[Document, Path]:

@@ -402,7 +402,7 @@ def _requests_caused_by_one(component: Component, load: Load) -> Iterator[tuple[
     if (server := server_of(component)) is not None:
         yield server, 1.0
     for call in component.calls if isinstance(component, Caller) else ():
-        if call.trigger != "request" or call.is_periodic:
+        if call.trigger != "request" or call.is_periodic or call.is_inferred:
             continue
         rate = load.of_call(call)
         requests = load.requests(component)

@@ -39,7 +39,7 @@ def _needs_default_share(publish: Publish, load: Load) -> bool:
     """Return whether to assume a message count per request, because neither the publish nor its topic has a rate."""
     topic = publish.topic
     service = publish.publisher
-    if topic is None or states_peak(topic):
+    if topic is None or states_peak(topic) or publish.is_inferred:
         return False
     is_driven_by_requests = isinstance(service, Service) or is_started_by_requests(service)
     if not is_driven_by_requests:

@@ -38,6 +38,8 @@ def is_counted_already(topic: Topic, item: Call | Publish, links: RequestLinks) 
 
 def may_be_for_batch(call: Call) -> bool:
     """Return whether the call may be made once for a batch of messages, because nothing says how often it is made."""
+    if call.is_inferred:
+        return False
     batching = filter(may_batch, call.caller.consumes)
     if not any(may_be_for(call, consume) for consume in batching) or call.trigger != "request":
         return False

@@ -5,7 +5,8 @@ rate x share x per_request along the edges, with cache misses as (1 - hit ratio)
 First attempts only: retries enter in failure states. A declared load wins over a derived one, there and
 downstream. Peaks add, which makes the sum an upper bound. A client counts only where no flow enters its
 target. The requests of a component that nothing calls are the messages that it consumes. One that gets both
-makes its calls for both. An unknown term leaves the others as a lower bound: `known_load.py` builds on that.
+makes its calls for both. An unknown term, such as a call that was only inferred from an address, leaves the others as
+a lower bound: `known_load.py` builds on that.
 """
 
 from __future__ import annotations
@@ -152,7 +153,7 @@ class Load:
         """Return whether the service's only load is the messages that it consumes. Unlike requests, these can wait."""
         return (
             bool(service.consumes)
-            and not service.incoming_calls
+            and all(call.is_inferred for call in service.incoming_calls)
             and not is_cached(service)
             and not self._map.is_entry(service)
             and not self._serves_requests(service)

@@ -34,8 +34,8 @@ def has_timer_and_share(call: Call) -> bool:
 
 @once
 def gets_requests(service: Component) -> bool:
-    """Return whether a flow enters the service, a cache asks it, or something calls it at peak."""
-    calls = (call for call in service.incoming_calls if service in call.targets)
+    """Return whether a flow enters the service, a cache asks it, or something is known to call it at peak."""
+    calls = (call for call in service.incoming_calls if service in call.targets and not call.is_inferred)
     return bool(service.entered_by) or not all(map(is_off_peak, calls)) or is_cached(service)
 
 
@@ -57,7 +57,7 @@ def is_for_requests_alone(call: Call) -> bool:
     """Return whether only a service's requests trigger the call, with no `in`, timer, fixed rate or messages."""
     caller = call.caller
     spec = call.spec
-    if restriction_of(call) or caller.consumes or spec.phase != "runtime":
+    if restriction_of(call) or caller.consumes or spec.phase != "runtime" or call.is_inferred:
         return False
     return spec.rate is None and spec.every is None and isinstance(caller, Service)
 
@@ -73,6 +73,8 @@ def stated_or_default_per_request(item: Call | Publish) -> float | None:
     A publish without a rate or share sends one message per request, if it is clear which requests are meant: those of
     its operation or flow, or those of the only flow into a service that does nothing else.
     """
+    if item.is_inferred:
+        return None
     stated_count = stated_per_request(item.spec)
     if stated_count is not None or item.spec.rate is not None:
         return stated_count
@@ -91,6 +93,8 @@ def count_of_named_work(item: Call | Publish) -> float | None:
 
     Specific work is an operation, flow or topic.
     """
+    if item.is_inferred:
+        return None
     count = stated_per_request(item.spec)
     return 1.0 if count is None and item.made_for else count
 
@@ -134,7 +138,7 @@ def periodic_rate(item: Call | Publish) -> Known[float] | Unknown | None:
         return Known(count.value * calls_per_request(spec) / float(spec.every), "derived")
     if spec.phase == "control" or is_rate_of_clients(item):
         return Unknown("rate")
-    return _rate_of_job(owner, calls_per_request(spec)) if isinstance(owner, Job) else None
+    return _rate_of_job(owner, count_of_named_work(item)) if isinstance(owner, Job) else None
 
 
 def mean_of_periodic(item: Call | Publish, periodic: Known[float] | Unknown) -> Known[float] | Unknown:
@@ -196,7 +200,7 @@ def run_of(item: Call | Publish) -> JobBurst | None:
     duration_limits = [
         limit for limit in (job.spec.duration_max, job.spec.timeout) if isinstance(limit, float) and limit
     ]
-    if sends_per_run is None or not duration_limits:
+    if sends_per_run is None or not duration_limits or item.is_inferred:
         return None
     instances = job.spec.replicas or 1
     # Jitter spreads the starts of several instances. One instance only starts later.

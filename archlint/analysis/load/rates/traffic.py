@@ -80,11 +80,18 @@ class TrafficMap:
         traffic: dict[Component, Traffic] = defaultdict(Traffic)
         components = [component for system in self.systems.values() for component in system.components.values()]
         traffic.update((component, Traffic()) for component in components)
+        inferred_calls = []
         for component in components:
             for link in stated_links_from(component):
-                self._add_link(link, traffic)
+                if isinstance(link.item, Call) and link.item.is_inferred:
+                    inferred_calls.append(link.item)
+                else:
+                    self._add_link(link, traffic)
         self._add_flows(traffic)
         self._add_messages(traffic)
+        # These come last, so that they never take the place of a flow or of consumed messages.
+        for call in inferred_calls:
+            self._add_call(call, traffic)
         for store in [store for store in traffic if isinstance(store, Datastore | Cache)]:
             if (server := server_of(store)) is not None:
                 _add_logical_store(store, traffic[store], traffic[server])
@@ -180,6 +187,9 @@ class TrafficMap:
         """
         if isinstance(item, Call) and is_for_requests_alone(item):  # fast path for the common case
             traffic.inflows.append(Inflow(item.owner, calls_per_request(item.spec) / split, access))
+            return
+        if item.is_inferred:  # an address doesn't say how often it is used, so the rest of the load is a lower bound
+            traffic.add_constant(rate=None, access=access)
             return
         rate = self.constant_rate(item)
         if rate is None:
@@ -530,7 +540,7 @@ def _accesses_passed_by_pooler(call: Call) -> tuple[str, ...]:
     This is for a pooler that is declared as a service, and whose callers all set `access`.
     """
     pooler = call.caller
-    if len(pooler.calls) > 1 or not isinstance(pooler, Service) or pooler.spec.technology is None:
+    if call.is_inferred or len(pooler.calls) > 1 or not isinstance(pooler, Service) or pooler.spec.technology is None:
         return ()
     if call.access is not None or not does(pooler, "pools-connections"):
         return ()
@@ -575,7 +585,7 @@ def _cache_misses_per_request(call: Call, store: Component) -> float:
         cache = read.target
         if not isinstance(cache, Cache) or cache.backed_by is not store or not _is_read_by_same_requests(read, call):
             continue
-        if cache.spec.hit_ratio is not None and cache.spec.strategy in (None, "aside"):
+        if cache.spec.hit_ratio is not None and not read.is_inferred and cache.spec.strategy in (None, "aside"):
             misses_per_read.append(calls_per_request(read.spec) * (1 - cache.spec.hit_ratio))
     return math.fsum(misses_per_read)
 

@@ -38,6 +38,11 @@ def calls_of(use: LibraryUse) -> Iterator[LibraryUse]:
     return _FINDERS[use.library.calls or ""](use)
 
 
+def forwards_requests(use: LibraryUse) -> bool:
+    """Return whether the use is a route of a proxy or gateway, which passes on the requests that it gets."""
+    return use.library.calls in _ROUTE_FINDERS
+
+
 def _route_finder(
     read: Callable[[LibraryUse], Iterator[proxies.Route]],
 ) -> Callable[[LibraryUse], Iterator[LibraryUse]]:
@@ -234,15 +239,18 @@ def _items_of(node: SyntaxNode) -> list[SyntaxNode]:
     return list(node.children[1:2]) if node.kind == "new" else [node]
 
 
-_FINDERS: Mapping[str, Callable[[LibraryUse], Iterator[LibraryUse]]] = {
-    "python-sites": _python_call_sites,
-    "named": _clients_in_code,
-    "feign": spring.feign,
-    "annotated": spring.annotated,
+_ROUTE_FINDERS: Mapping[str, Callable[[LibraryUse], Iterator[LibraryUse]]] = {
     "gateway": spring.gateway,
     "nginx": _route_finder(proxies.nginx),
     "haproxy": _route_finder(proxies.haproxy),
     "caddy": _route_finder(proxies.caddy),
     "traefik": _route_finder(traefik.routes),
+}
+_FINDERS: Mapping[str, Callable[[LibraryUse], Iterator[LibraryUse]]] = {
+    "python-sites": _python_call_sites,
+    "named": _clients_in_code,
+    "feign": spring.feign,
+    "annotated": spring.annotated,
     "grpc": _grpc_clients,
+    **_ROUTE_FINDERS,
 }

@@ -318,7 +318,7 @@ def _add_call(component: Component, callee: Component, grant: Grant, cloud: Clou
     """Add a call to `callee` with the access that the grant implies, unless the component has such an edge already."""
     if component.holds("calls", callee.name) or component.holds("depends_on", callee.name):
         return
-    call = component.call(callee.name, grant.origin, access=_access_of_grant(component, grant, cloud))
+    call = component.call_without_rate(callee.name, grant.origin, access=_access_of_grant(component, grant, cloud))
     if _only_starts_workflow(grant):
         call.state("async", True, grant.origin.noted("StartExecution returns immediately"))
     # If its only writes are deletes, repeating them is harmless.
@@ -399,7 +399,7 @@ def _add_failover_call(component: Component, named: list[Resource], value: Value
     if not is_single_variable or not lists_only_machines or component.name in machines:
         return False
     if edge_targets(component).isdisjoint(machines):
-        component.call(machines[0], value.origin, fallback={"use": "alternate", "to": machines[1]})
+        component.call_by_address(machines[0], value.origin, fallback={"use": "alternate", "to": machines[1]})
     return True
 
 
@@ -554,7 +554,7 @@ def add_edge_if_missing(
         if route is not None:
             backend, hops = route
             if backend is not component and backend.name not in known:
-                component.call(backend.name, origin, through=list(hops))
+                component.call_by_address(backend.name, origin, through=list(hops))
                 return
     if callee.section != "clients":
-        component.call(callee.name, origin)
+        component.call_by_address(callee.name, origin)

@@ -173,7 +173,7 @@ def _add_edge(caller: Component, setting: GivenSetting, endpoint: Endpoint, *, i
     origin = setting.origin
     caller.given_address(target.name, origin)
     if caller.holds("calls", target.name):
-        caller.call(target.name, origin)  # the address confirms what a permission only suggested
+        caller.call_by_address(target.name, origin)  # the address confirms what a permission only suggested
     if target.name in edge_targets(caller):
         return
     if setting.is_for_startup:
@@ -181,6 +181,6 @@ def _add_edge(caller: Component, setting: GivenSetting, endpoint: Endpoint, *, i
     elif is_watcher or is_telemetry(setting.name):
         caller.depend(target.name, origin.noted("no request waits for it"), phase="control", required=False)
     elif endpoint.reads_only:
-        caller.call(target.name, origin, access="read")
+        caller.call_by_address(target.name, origin, access="read")
     else:
         add_edge_if_missing(caller, endpoint.resource, target, origin, endpoint.cloud)

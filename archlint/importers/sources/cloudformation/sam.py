@@ -385,4 +385,4 @@ def _draft_permitted_use(
         grant_without_actions = Grant((), Value(part, cloud))
         access.relate_by_grant(source, component, grant_without_actions, cloud)
     elif not component.holds("calls", target.component.name):
-        component.call(target.component.name, part.origin, access=sole_access)
+        component.call_without_rate(target.component.name, part.origin, access=sole_access)

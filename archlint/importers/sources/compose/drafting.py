@@ -500,11 +500,11 @@ class ComposeDrafter:
             if self._becomes_dependency(component, key):
                 component.depend(target, operations_origin, required=False)
             else:
-                component.call(target, operations_origin, required=False, async_=True)
+                component.call_by_address(target, operations_origin, required=False, async_=True)
         elif self._becomes_dependency(component, key):
             component.depend(target, origin)
         else:
-            component.call(target, origin)
+            component.call_by_address(target, origin)
 
     def _note_unconnected(self, connections: Mapping[str, Sequence[ServiceConnection]]) -> None:
         """Add a note on the services that name no other service and that no other names."""

@@ -114,7 +114,7 @@ def connect(component: Component, variables: Mapping[str, Part], hosts: Mapping[
         if target.section == "brokers" or component.section != "services":
             component.depend(name, origin, required=False if is_optional else None)
         elif not component.holds("calls", name):
-            component.call(name, origin, **({"required": False, "async_": True} if is_optional else {}))
+            component.call_by_address(name, origin, **({"required": False, "async_": True} if is_optional else {}))
 
 
 def _addressed_components(

@@ -321,7 +321,7 @@ def _draft_use_of_accessory(
     if accessory.section in _HOLDS_DATA and "backup" not in name_words:
         role.depend(accessory.name, section.origin.noted("one of the application's datastores"))
     elif variable is not None:
-        role.call(accessory.name, variable.origin.noted("inferred from the variable name"))
+        role.call_by_address(accessory.name, variable.origin.noted("inferred from the variable name"))
 
 
 IMPORTER = Importer(

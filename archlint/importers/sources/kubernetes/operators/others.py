@@ -347,4 +347,4 @@ def _state_kibana(resource: Resource, component: Component, around: DraftContext
     reference = resource.spec["elasticsearchRef"]["name"]
     target = around.directory.named(resource.namespace, f"{reference.text()}-es-http")
     if target is not None:
-        component.call(target.name, reference.origin)
+        component.call_without_rate(target.name, reference.origin)
