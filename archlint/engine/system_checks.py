@@ -27,6 +27,7 @@ lazy from archlint.engine.configuration.settings import Settings, SettingsOf
 lazy from archlint.engine.request import Request
 lazy from archlint.engine.running.file_checks import FileSubjects
 lazy from archlint.engine.running.guesses import lower_findings_from_guesses
+lazy from archlint.engine.running.load_sources import name_load_sources
 lazy from archlint.engine.running.origins import Origins
 lazy from archlint.system.elements import Element, Path, System
 
@@ -131,7 +132,7 @@ class SystemChecker:
         def run(
             is_wanted: Callable[[Check], bool], used_analyses: Analyses, only: Callable[[Element], bool] | None = None
         ) -> Outcomes:
-            return run_checks(
+            outcomes = run_checks(
                 list(filter(is_wanted, checks)),
                 systems,
                 used_analyses,
@@ -140,6 +141,7 @@ class SystemChecker:
                 distributions=self._distributions,
                 only=_both(only, is_in_scope),
             )
+            return outcomes if self._is_trial else with_load_sources(outcomes, used_analyses)
 
         outcomes = run(lambda _: True, analyses)
         if any(map(grows_with_load, checks)):
@@ -193,6 +195,17 @@ class SystemChecker:
     def _without_assumed_values(self) -> Analyses | None:
         """Return the analyses of the systems without estimates and defaults, or None if they cannot be built."""
         return self._analyses_without(self._origins.assumed) if self._analyses_without and self._origins else None
+
+
+def with_load_sources(outcomes: Outcomes, analyses: Analyses) -> Outcomes:
+    """Return the outcomes with the main sources of the load named in each warning and error about a load."""
+    raised = [
+        name_load_sources(entry, analyses.load)
+        if grows_with_load(entry.check) and entry.severity > Severity.INFO
+        else entry
+        for entry in outcomes.raised
+    ]
+    return replace(outcomes, raised=raised)
 
 
 def _both(

@@ -54,6 +54,7 @@ from archlint.analysis.primitives.unsafe_writes import (
 )
 from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.requests.kinds import consumes_causing, fan_out_of
+from archlint.analysis.timing.retry_policy import leaves_retries_open
 from archlint.analysis.values import Unknown
 from archlint.manifest.absent import NotApplicable
 from archlint.system.elements import NONE, Call, Consume, Job, Service, given, stated
@@ -242,7 +243,7 @@ def _raise_unless_protected(call: Call, *, can_start_twice: bool) -> None:
     `can_start_twice` means that the job or timer behind the call may run a second time.
     """
     resend = resend_of(call)
-    has_only_safe_retries = resend is None and call.spec.retries is not None
+    has_only_safe_retries = resend is None and not leaves_retries_open(call)
     if has_only_safe_retries and not can_start_twice:
         raise NotApplicable
     if not is_exposed(call):
@@ -251,7 +252,7 @@ def _raise_unless_protected(call: Call, *, can_start_twice: bool) -> None:
     fields = [] if is_known_write else ["access", "idempotency"]
     if can_start_twice and call.writes and call.spec.idempotency is None and not is_guarded(call):
         fields.append("idempotency")
-    if resend is None and call.spec.retries is None:
+    if resend is None and leaves_retries_open(call):
         fields.append("retries.attempts")
     if fields:
         raise Unknown(*fields)

@@ -26,6 +26,8 @@ AMBIGUOUS = frozenset({"any", "timeout", "5xx", "reset"})
 AFTER_A_WHOLE_TRY = frozenset({"any", "timeout"})
 """Failures that a slow target causes, each after the time limit of an attempt."""
 
+_SIGNS_OF_RETRIES = ("attempts", "on", "backoff", "base", "max", "jitter", "budget", "layers")
+
 ONE_TRY = Known(1.0)
 NO_ATTEMPTS = Unknown("retries.attempts")
 NO_TIMEOUT = Unknown("services.*.calls.*.timeout")
@@ -93,7 +95,19 @@ def longest_duration(attempts: float, one_try: float, waits: float, deadline: fl
 def is_retried(call: Call) -> bool:
     """Return whether the manifest declares retries of the call. A policy without `attempts` counts as retries."""
     policy = call.spec.retries
-    return policy is not None and policy != NONE and (policy.attempts != 1 or bool(layers_below(call)))
+    if policy is None or policy == NONE or leaves_retries_open(call):
+        return False
+    return policy.attempts != 1 or bool(layers_below(call))
+
+
+def leaves_retries_open(call: Call) -> bool:
+    """Return whether nothing says if the call is retried. A timeout per attempt alone doesn't."""
+    policy = call.spec.retries
+    if policy is None:
+        return True
+    if policy == NONE or policy.per_try_timeout is None:
+        return False
+    return all(getattr(policy, field) is None for field in _SIGNS_OF_RETRIES)
 
 
 def layers_below(call: Call) -> Sequence[RetryLayerSpec]:
@@ -108,7 +122,7 @@ def retried_on(call: Call) -> Sequence[str]:
     """Return the failures after which the call's policy, or a lower layer, retries; `any` if one names none."""
     policy = present(call.spec.retries)
     below = layers_below(call)
-    if policy is None:
+    if policy is None or leaves_retries_open(call):
         return ()
     # A policy with one attempt retries nothing itself, so only its lower layers count.
     layers: Sequence[RetriesSpec | RetryLayerSpec] = below if below and policy.attempts == 1 else (policy, *below)

@@ -40,6 +40,27 @@ likely "ecs" "fargate" "ecs service" "ecs app" "fargate service" "fargate app" {
   }
 }
 
+# It scales a service that another module or resource deploys.
+likely "autoscaling" "auto scaling" "appautoscaling" "autoscaler" "autoscale" "scaling" "autoscaling policy" "scaling policy" {
+  locals {
+    service = try(coalesce(var.service_name, var.ecs_service_name, var.service, var.ecs_service, var.name), "")
+    cluster = try(coalesce(var.cluster_name, var.ecs_cluster_name), "")
+    scaled  = coalesce(var.resource_id, "service/${local.cluster}/${local.service}")
+    scalers = local.least == null && local.most == null ? 0 : local.count
+  }
+  resource "aws_appautoscaling_target" "this" {
+    count        = local.scalers
+    resource_id  = local.scaled
+    min_capacity = local.least
+    max_capacity = local.most
+  }
+  resource "aws_appautoscaling_policy" "this" {
+    count          = local.scalers
+    all_attributes = local.unknown
+    resource_id    = local.scaled
+  }
+}
+
 likely "task definition" {
   resource "aws_ecs_task_definition" "this" {
     count                 = local.count

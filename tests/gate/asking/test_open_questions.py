@@ -261,20 +261,20 @@ SEARCH_URL = "      SEARCH_URL: http://search:9200\n"
 
 
 @pytest.mark.parametrize(
-    ("base", "head", "calls"),
+    ("base", "head"),
     [
-        (COMPOSE, RESTARTING, set()),
-        (RESTARTING, RESTARTING + SEARCH_URL, {"jobs.migrate.calls[search]"}),
-        (COMPOSE, RESTARTING + SEARCH_URL, {"jobs.migrate.calls[search]"}),
-        (COMPOSE.partition("  migrate:")[0], RESTARTING, {"jobs.migrate.calls[db]"}),
+        (COMPOSE, RESTARTING),
+        (RESTARTING, RESTARTING + SEARCH_URL),
+        (COMPOSE, RESTARTING + SEARCH_URL),
+        (COMPOSE.partition("  migrate:")[0], RESTARTING),
     ],
     ids=["restart", "new call", "both", "new job"],
 )
-def test_only_a_new_guessed_call_is_asked_about(archlint, base, head, calls):
+def test_a_call_that_an_address_suggests_is_not_asked_about(archlint, base, head):
     commit({"compose.yaml": base})
     write({"compose.yaml": head})
     paths = asked(archlint(*GATE, *FILES, "--objective", "99.9%").out)
-    assert {path.rpartition(".")[0] for path in paths if ".calls[" in path} == calls
+    assert [path for path in paths if ".calls[" in path] == []
 
 
 def test_a_call_that_the_manifest_declares_is_no_guess(archlint):

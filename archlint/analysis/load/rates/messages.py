@@ -43,6 +43,17 @@ def may_be_for_batch(call: Call) -> bool:
     batching = filter(may_batch, call.caller.consumes)
     if not any(may_be_for(call, consume) for consume in batching) or call.trigger != "request":
         return False
+    return _sets_no_count(call)
+
+
+def is_assumed_per_message(call: Call) -> bool:
+    """Return whether the call counts once per consumed message only because neither a batch nor a count is set."""
+    consumes = [consume for consume in call.caller.consumes if may_be_for(call, consume)]
+    is_unbatched = any(consume.spec.batch is None for consume in consumes)
+    return is_unbatched and call.trigger == "request" and not call.is_inferred and _sets_no_count(call)
+
+
+def _sets_no_count(call: Call) -> bool:
     # Read the raw document, because the spec has default values filled in.
     written = call.system.document.data
     return all(value_at(written, (*call.path, field)) is ABSENT for field in ("share", "per_request"))

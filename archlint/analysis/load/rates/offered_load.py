@@ -11,6 +11,7 @@ a lower bound: `known_load.py` builds on that.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from functools import cached_property
 
@@ -29,6 +30,7 @@ from archlint.system.elements import (
     Component,
     Consume,
     Datastore,
+    Flow,
     Publish,
     Service,
     System,
@@ -283,6 +285,21 @@ class Load:
     def mean_sent_to(self, component: Component) -> float:
         """Return the known part of the mean that senders send to a component, whatever it declares."""
         return self._on_average.arriving.get(component, NOTHING).total.value
+
+    def sources(self, component: Component, part: str = "total") -> dict[Component | Flow, float]:
+        """Return the known peak rate that each flow and sender adds to the "total", "reads" or "writes" of a load."""
+        traffic = self.terms.get(component) or Traffic()
+        rates: dict[Component | Flow, float] = defaultdict(float)
+        for (rate, access), sender in zip(traffic.constant, traffic.senders, strict=True):
+            if rate and sender is not None and part in ("total", f"{access}s"):
+                source = sender.element if isinstance(sender.element, Flow) else sender.element.component
+                if source is not None:
+                    rates[source] += rate
+        for inflow in traffic.inflows:
+            if inflow.factor and part in ("total", f"{inflow.access}s"):
+                sent = self._handled(inflow.source).part(inflow.part).capped(inflow.most)
+                rates[inflow.source] += sent.value * inflow.factor
+        return {source: rate for source, rate in rates.items() if rate}
 
     @property
     def traffic(self) -> TrafficMap:

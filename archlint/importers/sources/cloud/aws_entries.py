@@ -21,7 +21,7 @@ from archlint.importers.sources.cloud.facts import (
 )
 from archlint.importers.sources.cloud.public import public_services
 from archlint.production.identity import without_image_tag
-from archlint.production.parts import Origin
+from archlint.production.parts import Origin, Part
 from archlint.production.values import Value
 
 CLIENTS = "outside"
@@ -458,12 +458,18 @@ def _record_entries_behind_unseen_balancers(cloud: Cloud, draft: Draft) -> None:
     """Record each ECS service whose load balancer isn't in these files as an entry point, unless it is a standby."""
     for service in cloud.of("aws_ecs_service"):
         balancing = service.get("load_balancer", "load_balancers").block()
-        if service.component is not None and balancing.get("target_group_arn") and not _has_balancer(service, cloud):
-            if _is_standby(service, balancing.get("target_group_arn"), cloud):
+        target_group = balancing.get("target_group_arn")
+        if service.component is not None and _is_filled(target_group.part) and not _has_balancer(service, cloud):
+            if _is_standby(service, target_group, cloud):
                 continue
             draft.entries.setdefault(
                 service.component.name, balancing.origin.noted("its load balancer is defined elsewhere")
             )
+
+
+def _is_filled(part: Part) -> bool:
+    """Return whether a value is more than null, "" or a list of these, which modules take to mean "none"."""
+    return any(map(_is_filled, part.each())) if part.is_list else part.value not in (None, "")
 
 
 def _open_routes(network: Resource, cloud: Cloud, draft: Draft) -> None:

@@ -64,6 +64,7 @@ from archlint.production.verdicts.misplaced import misplaced_keys
 from archlint.production.verdicts.strays import Strays, unrequested
 from archlint.production.verdicts.unread_values import unread_values
 from archlint.production.workloads import ROLLOUT, WORKING
+lazy from archlint.importers.sources.kubernetes.mutations import retract_supplied_absences
 
 _STRATEGIES = {"RollingUpdate": "rolling", "Rolling": "rolling", "Recreate": "recreate"}
 _TIME_LIMIT = re.compile(
@@ -71,6 +72,15 @@ _TIME_LIMIT = re.compile(
 )
 _TEMPORARY_DATA_FOLDER = re.compile(r"(?:--dbpath|--datadir|PGDATA|path\.data|-D)[= ]/(?:tmp|dev/shm)\b")
 """A store that is told to keep its data there is meant to lose it."""
+_MUTATING_POLICIES = (
+    "ClusterPolicy.kyverno.io",
+    "Policy.kyverno.io",
+    "MutatingPolicy.policies.kyverno.io",
+    "NamespacedMutatingPolicy.policies.kyverno.io",
+    "Assign.mutations.gatekeeper.sh",
+    "ModifySet.mutations.gatekeeper.sh",
+    "MutatingAdmissionPolicy",
+)
 _PART_OF = "app.kubernetes.io/part-of"
 
 
@@ -106,6 +116,8 @@ def draft_objects(
     state_voters(workloads, objects)
     state_unordered_migrations(workloads)
     state_budgets(objects, workloads, pods, strays, draft)
+    if policies := list(objects.of(*_MUTATING_POLICIES)):
+        retract_supplied_absences((group[0] for group in versions), policies, objects)
 
     # Host names must resolve before any edge is drafted.
     directory = Directory()

@@ -389,7 +389,11 @@ def _state_rule(call: Statement, rule: Part) -> None:
     timeouts = rule["timeouts"]
     retry = rule["retry"]
     total_timeout, attempt_timeout = (seconds_of(timeouts[name].text() or "") for name in ("request", "backendRequest"))
-    if total_timeout:
+    # Without a retry, the only attempt ends with the shorter of the two timeouts.
+    has_one_attempt = not retry or retry["attempts"].integer() == 0
+    if has_one_attempt and attempt_timeout and total_timeout and attempt_timeout < total_timeout:
+        call.state("timeout", duration(attempt_timeout), timeouts["backendRequest"].origin)
+    elif total_timeout:
         call.state("timeout", duration(total_timeout), timeouts["request"].origin)
     elif total_timeout == 0 and not attempt_timeout and is_certain(timeouts):  # a zero duration disables the timeout
         call.state("timeout", "none", timeouts["request"].origin)
@@ -399,6 +403,8 @@ def _state_rule(call: Statement, rule: Part) -> None:
     if attempts is not None and attempts >= 0:
         call.state("retries.attempts", attempts + 1, retry["attempts"].origin.noted("including the first attempt"))
 
+    if has_one_attempt and total_timeout:
+        return
     if attempt_timeout and (total_timeout or attempts):
         call.state("retries.per_try_timeout", duration(attempt_timeout), timeouts["backendRequest"].origin)
     elif not (is_certain(timeouts) and is_certain(retry)):
