@@ -141,7 +141,7 @@ class SystemChecker:
                 distributions=self._distributions,
                 only=_both(only, is_in_scope),
             )
-            return outcomes if self._is_trial else with_load_sources(outcomes, used_analyses)
+            return outcomes if self._is_trial else _with_load_sources(outcomes, used_analyses)
 
         outcomes = run(lambda _: True, analyses)
         if any(map(grows_with_load, checks)):
@@ -197,15 +197,16 @@ class SystemChecker:
         return self._analyses_without(self._origins.assumed) if self._analyses_without and self._origins else None
 
 
-def with_load_sources(outcomes: Outcomes, analyses: Analyses) -> Outcomes:
-    """Return the outcomes with the main sources of the load named in each warning and error about a load."""
-    raised = [
-        name_load_sources(entry, analyses.load)
-        if grows_with_load(entry.check) and entry.severity > Severity.INFO
-        else entry
-        for entry in outcomes.raised
-    ]
+def _with_load_sources(outcomes: Outcomes, analyses: Analyses) -> Outcomes:
+    """Return the outcomes with the main sources of the load named in each warning and error about a rate."""
+    raised = [name_load_sources(entry, analyses.load) if _is_about_rate(entry) else entry for entry in outcomes.raised]
     return replace(outcomes, raised=raised)
+
+
+def _is_about_rate(raised: Raised) -> bool:
+    if Trait.GROWS_WITH_LOAD not in raised.check.traits or raised.severity == Severity.INFO:
+        return False
+    return any(row.unit.endswith("/s") for row in raised.finding.evidence)
 
 
 def _both(

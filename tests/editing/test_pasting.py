@@ -250,6 +250,7 @@ def test_a_live_manifest_gets_the_component_but_never_contradicts_its_files(caps
     (error,), _ = check(LIVE + pasted, capsys, "--fix")
     assert "deployment files" in error["message"]
     added = "\nservices:\n  web:\n    calls:\n      - {to: db, timeout: 1s}\n"
+    added += '    origins:\n      "calls[db].to": estimated rate only\n'
     assert FILE.read_text() == f"{LIVE}{added}services.web.replicas: 5\n"
 
 

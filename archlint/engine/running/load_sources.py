@@ -39,8 +39,6 @@ def name_load_sources(raised: Raised, load: Load) -> Raised:
 def _sources_behind(raised: Raised, component: Component, load: Load) -> _Sources | None:
     """Return the sources of the load that the finding compares with a limit, or None if it compares something else."""
     rates = [row.value for row in raised.finding.evidence if row.unit.endswith("/s") and not isinstance(row.value, str)]
-    if not rates:
-        return None
     traits = (*raised.check.traits, *raised.finding.traits)
     candidates = []
     for part in _parts_counted(component, traits):

@@ -339,7 +339,7 @@ def test_import_adds_only_what_the_joined_system_lacks(archlint):
     assert archlint("import", "kubernetes", "../more.yaml", "--into", "archlint.yaml", "--write").code == 0
     services = yaml.safe_load(Path("archlint.yaml").read_text())["services"]
     assert (set(services), services["tips"]["replicas"]) == ({"front", "tips"}, 3)
-    assert (set(services["front"]), services["front"]["calls"][0]["to"]) == ({"deployed", "calls"}, "tips")
+    assert (set(services["front"]), services["front"]["calls"][0]["to"]) == ({"deployed", "calls", "origins"}, "tips")
 
 
 def test_headroom_looks_further_where_ten_times_the_load_fills_nothing(archlint):
