@@ -15,7 +15,7 @@ from archlint.analysis.requests.paths import with_callers
 from archlint.engine.findings.priority import count_dependants, reach
 from archlint.engine.findings.results import Fault
 from archlint.engine.running.outcomes import Outcomes, Raised, in_fixed_order
-from archlint.engine.running.partial_loads import grows_with_load, with_partial_loads
+from archlint.engine.running.partial_loads import grows_with_load, with_load_sources, with_partial_loads
 from archlint.engine.running.profiles import apply_profile, cap_assumed_findings
 from archlint.engine.running.runner import run_checks
 from archlint.engine.running.subsumption import without_subsumed
@@ -27,7 +27,6 @@ lazy from archlint.engine.configuration.settings import Settings, SettingsOf
 lazy from archlint.engine.request import Request
 lazy from archlint.engine.running.file_checks import FileSubjects
 lazy from archlint.engine.running.guesses import lower_findings_from_guesses
-lazy from archlint.engine.running.load_sources import name_load_sources
 lazy from archlint.engine.running.origins import Origins
 lazy from archlint.system.elements import Element, Path, System
 
@@ -141,7 +140,7 @@ class SystemChecker:
                 distributions=self._distributions,
                 only=_both(only, is_in_scope),
             )
-            return outcomes if self._is_trial else _with_load_sources(outcomes, used_analyses)
+            return outcomes if self._is_trial else with_load_sources(outcomes, used_analyses)
 
         outcomes = run(lambda _: True, analyses)
         if any(map(grows_with_load, checks)):
@@ -195,18 +194,6 @@ class SystemChecker:
     def _without_assumed_values(self) -> Analyses | None:
         """Return the analyses of the systems without estimates and defaults, or None if they cannot be built."""
         return self._analyses_without(self._origins.assumed) if self._analyses_without and self._origins else None
-
-
-def _with_load_sources(outcomes: Outcomes, analyses: Analyses) -> Outcomes:
-    """Return the outcomes with the main sources of the load named in each warning and error about a rate."""
-    raised = [name_load_sources(entry, analyses.load) if _is_about_rate(entry) else entry for entry in outcomes.raised]
-    return replace(outcomes, raised=raised)
-
-
-def _is_about_rate(raised: Raised) -> bool:
-    if Trait.GROWS_WITH_LOAD not in raised.check.traits or raised.severity == Severity.INFO:
-        return False
-    return any(row.unit.endswith("/s") for row in raised.finding.evidence)
 
 
 def _both(

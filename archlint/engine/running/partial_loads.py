@@ -1,4 +1,4 @@
-"""Runs the checks of load again where only a part of a load is known.
+"""Runs the checks of load again where only a part of a load is known, and says what each load consists of.
 
 They run on the known part, and then with a default for the publishes that set no share. These runs only add findings:
 a subject that has enough capacity in them stays not evaluated. Then the checks of partitions run without the rate
@@ -9,13 +9,15 @@ limits and declared loads that cannot be believed. Last, the calls after a batch
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Hashable, Iterator, Set
+from collections.abc import Callable, Hashable, Iterator, Mapping, Set
 
 from msgspec.structs import replace
 
 from archlint.analysis.load.rates.demand import RATE_LIMIT, DemandedLoad, HiddenLoad, LoadProtections, has_partitions
 from archlint.analysis.load.rates.known_load import KnownLoad, assumed_load, calls_with_two_rates, partly_known
-from archlint.common.phrases import upper_first
+from archlint.analysis.load.rates.messages import is_assumed_per_message
+from archlint.analysis.load.rates.offered_load import STORES, Load
+from archlint.common.phrases import listed, upper_first
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import (
     added_by_reading,
@@ -25,14 +27,18 @@ from archlint.engine.running.readings import (
     with_assumption,
     with_harsher_reading,
 )
-from archlint.plugin import WARNING, Check, Finding, Related, Trait, given, show
-from archlint.system.elements import Broker, Cache, Call, Component, Consume, Element, Publish
+from archlint.plugin import INFO, WARNING, Check, Finding, Related, Trait, given, show
+from archlint.system.elements import Broker, Cache, Call, Component, Consume, Element, Flow, Publish, Topic, stated
 lazy from archlint.analysis.analyses import Analyses
 lazy from archlint.analysis.load.rates.forwarding import Forward
 lazy from archlint.engine.running.frequent_calls import explain_with_both_call_rates
 
 SHARE_STEP = 1e-3
 """The fraction by which the assumed shares are lowered, to see how the exposure of a finding follows them."""
+
+_MOST_SOURCES = 3
+
+type _Sources = Mapping[Component | Flow, float]
 
 Run = Callable[[Callable[[Check], bool], "Analyses", Callable[[Element], bool]], Outcomes]
 """Runs the checks that the first predicate accepts with these analyses, on the subjects that the second accepts."""
@@ -243,3 +249,116 @@ def _add_forward_assumption(finding: Finding, forward: Forward) -> Finding:
         f"from '{forward.source.label}'"
     )
     return with_assumption(finding, assumes)
+
+
+# The sources of a load
+
+
+def with_load_sources(outcomes: Outcomes, analyses: Analyses) -> Outcomes:
+    """Return the outcomes with the main sources of the load named in each warning and error about a rate."""
+    raised = [_name_load_sources(entry, analyses.load) if _is_about_rate(entry) else entry for entry in outcomes.raised]
+    return replace(outcomes, raised=raised)
+
+
+def _is_about_rate(raised: Raised) -> bool:
+    if Trait.GROWS_WITH_LOAD not in raised.check.traits or raised.severity == INFO:
+        return False
+    return any(row.unit.endswith("/s") for row in raised.finding.evidence)
+
+
+def _name_load_sources(raised: Raised, load: Load) -> Raised:
+    """Return the finding with the main sources of its load, unless that is a declared load or one flow's peak."""
+    subject = raised.subject
+    component = subject.topic if isinstance(subject, Consume | Publish) else subject.component
+    sources = _sources_behind(raised, component, load) if component else None
+    if component is None or not sources:
+        return raised
+    finding = _with_per_message_assumption(raised.finding, component, sources)
+    if not _is_one_peak(sources, load):
+        where = "" if component is subject else f" on '{component.label}'"
+        is_bytes = any(row.unit == "B/s" for row in finding.evidence)
+        bytes_by_source = _in_bytes(component, sources) if is_bytes else None
+        parts = _describe_sources(bytes_by_source, "B/s") if bytes_by_source else _describe_sources(sources, "/s")
+        finding = replace(finding, message=f"{finding.message}. Load{where}: {parts}")
+    return replace(raised, finding=finding)
+
+
+def _sources_behind(raised: Raised, component: Component, load: Load) -> _Sources | None:
+    """Return the sources of the load that the finding compares with a limit, or None if it compares something else."""
+    rates = [row.value for row in raised.finding.evidence if row.unit.endswith("/s") and not isinstance(row.value, str)]
+    traits = (*raised.check.traits, *raised.finding.traits)
+    candidates = []
+    for part in _parts_counted(component, traits):
+        sources = load.sources(component, part)
+        total = load.at_least(component) if part == "total" else load.access_at_least(component, part)
+        # A declared load or a rate limit replaces what the sources send.
+        is_declared = stated(component.spec, "load.peak" if part == "total" else f"load.{part}") is not None
+        if sources and not is_declared and math.isclose(sum(sources.values()), total):
+            candidates.append((total, sources))
+    for total, sources in candidates:
+        if any(math.isclose(rate, total) for rate in rates):
+            return sources
+    # A partition gets a share of the load, so its rate isn't the total.
+    return candidates[0][1] if candidates and Trait.PARTITION_LOAD in traits else None
+
+
+def _parts_counted(component: Component, traits: tuple[Trait, ...]) -> tuple[str, ...]:
+    """Return the parts of the component's load that a finding with these traits may be about."""
+    if not isinstance(component, STORES):
+        return ("total",)
+    if Trait.READ_LIMIT in traits:
+        return ("reads",)
+    return ("writes",) if Trait.WRITE_LIMIT in traits else ("total", "reads", "writes")
+
+
+def _is_one_peak(sources: _Sources, load: Load) -> bool:
+    """Return whether the load is the declared peak of one flow or component, passed on unchanged."""
+    seen = set()
+    while len(sources) == 1:
+        ((source, rate),) = sources.items()
+        if isinstance(source, Flow) or rate in (send.spec.rate for send in getattr(source, "publishes", ())):
+            return True
+        if source in seen or not math.isclose(rate, load.at_least(source)):
+            return False
+        if stated(source.spec, "load.peak") is not None:
+            return True
+        seen.add(source)
+        sources = load.sources(source)
+    return False
+
+
+def _in_bytes(component: Component, sources: _Sources) -> _Sources | None:
+    """Return the bytes per second that each publisher sends to a topic, or None unless each has one known size."""
+    in_bytes = {}
+    for source, rate in sources.items():
+        publishes = component.publishers if isinstance(component, Topic) else ()
+        sizes = {publish.spec.size for publish in publishes if publish.publisher is source}
+        size = sizes.pop() if len(sizes) == 1 else None
+        if size is None:
+            return None
+        in_bytes[source] = rate * size
+    return in_bytes
+
+
+def _describe_sources(sources: _Sources, unit: str) -> str:
+    """Return the largest sources as `160/s from 'proxy' and 60/s from the 'export' flow`."""
+    largest_first = sorted(sources.items(), key=lambda entry: (-entry[1], entry[0].name))
+    parts = [f"{show(rate, unit)} from {_source_name(source)}" for source, rate in largest_first]
+    if len(parts) > _MOST_SOURCES:
+        rest = [rate for _, rate in largest_first[_MOST_SOURCES - 1 :]]
+        parts[_MOST_SOURCES - 1 :] = [f"{show(sum(rest), unit)} from {len(rest)} others"]
+    return listed(parts)
+
+
+def _source_name(source: Component | Flow) -> str:
+    return f"the '{source.name}' flow" if isinstance(source, Flow) else f"'{source.label}'"
+
+
+def _with_per_message_assumption(finding: Finding, component: Component, sources: _Sources) -> Finding:
+    """Return the finding with the assumption that its largest source doesn't batch, if that is a consumer."""
+    largest = max(sources, key=sources.__getitem__)
+    calls = (call for call in component.incoming_calls if call.caller is largest)
+    if not any(map(is_assumed_per_message, calls)):
+        return finding
+    assumption = f"'{largest.label}' calls '{component.label}' once per message. If not, set its `per_request`"
+    return replace(finding, also_assumes=(*finding.also_assumes, assumption))
