@@ -313,7 +313,7 @@ def _parts_counted(component: Component, traits: tuple[Trait, ...]) -> tuple[str
 
 def _is_one_peak(sources: _Sources, load: Load) -> bool:
     """Return whether the load is the declared peak of one flow or component, passed on unchanged."""
-    seen = set()
+    seen: set[Component] = set()
     while len(sources) == 1:
         ((source, rate),) = sources.items()
         if isinstance(source, Flow) or rate in (send.spec.rate for send in getattr(source, "publishes", ())):

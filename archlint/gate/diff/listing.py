@@ -396,6 +396,9 @@ def default_in_its_place(change: ChangedField) -> str:
     owner = owner_of(change.base.path)
     if not owner.is_link or len(owner.keys) != 1:  # only links have such defaults
         return ""
+    head = change.head_location
+    if head and head.snapshot.system and owner_of(head.path).path in head.snapshot.system.inferred_links:
+        return ""  # only the files show the link now, and that gives it no rate
     default = field_at(change.base.snapshot, owner.path).default_of_language(owner.keys[0])
     if default is None:
         return ""
