@@ -117,7 +117,7 @@ def check_revisions(
     base_with_new_entries = None
     if entries := _guessed_entries(documented_base, head):
         base_with_new_entries = check_copy(documented_base.sources, base_request.with_side(entries=entries))
-    with_loads_and_slos = manifests.head_with_base_loads_and_slos(head_request.tree, base.drafts)
+    with_loads_and_slos = manifests.head_with_base_loads_and_slos(head_request.tree, base.drafts, head.drafts)
     # No edit of a manifest can take the default SLO away, so a finding that needs it is never hidden.
     head_with_base_loads_and_slos = check_copy(with_loads_and_slos, trial_request.with_side(default_slo=None))
     head_with_base_values = check_head_with(edits.base_values())

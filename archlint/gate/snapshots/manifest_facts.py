@@ -20,6 +20,8 @@ from archlint.manifest.field_paths import item_name, targets_of_link
 from archlint.manifest.layers import DEPLOYED, FROM, MISREAD
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.models import EDGE_KEYS
+from archlint.manifest.origins import RATE_FIELDS, inferred_links
+from archlint.manifest.text.tree import value_at
 from archlint.system.build import COMPONENT_SECTIONS
 lazy from archlint.engine.live.joining import JoinedManifest
 lazy from archlint.files.tree import Tree
@@ -78,19 +80,39 @@ class ManifestChanges:
         return with_data(self._base_sources, changed)
 
     def head_with_base_loads_and_slos(
-        self, tree: Tree, base_drafts: Mapping[str, JoinedManifest]
+        self, tree: Tree, base_drafts: Mapping[str, JoinedManifest], head_drafts: Mapping[str, JoinedManifest]
     ) -> list[Source] | None:
         """Return the head manifests with their removed loads, SLOs and capacities restored, or None if unchanged."""
         changed = {name: data for name, data in self._deleted_live_manifests.items() if not tree.has(name)}
         for base_name, base, name, head in self._edited_live_manifests:
             if reads_files(base):
                 restored = _merge_missing(_restore_silencing_keys(head, base), base, _LOAD_AND_SLO_KEYS)
+                if base_name in base_drafts and name in head_drafts:
+                    undeclared = _undeclared_calls(base, base_drafts[base_name], head_drafts[name])
+                    restored = _merge_missing(restored, undeclared, only=None)
                 files = base_drafts[base_name].drawn_from if base_name in base_drafts else ()
                 left_behind = _from_field_of_old_folder(base, base_name, name, files, tree)
                 restored[FROM] = left_behind or _choose_from_field(base, head, name, tree)
                 if restored != head:
                     changed[name] = restored
         return with_data(self._head_sources, changed)
+
+
+def _undeclared_calls(base: Data, base_draft: JoinedManifest, head_draft: JoinedManifest) -> Data:
+    """Return a manifest with the calls that carried load only because the base declared them without a rate."""
+    undeclared: Data = {}
+    for section, caller, target in sorted(_inferred_calls(head_draft) - _inferred_calls(base_draft)):
+        for call in base.get(section, {}).get(caller, {}).get("calls", ()):
+            if item_name(call) == target and RATE_FIELDS.isdisjoint(call):
+                undeclared.setdefault(section, {}).setdefault(caller, {"calls": []})["calls"].append({"to": target})
+    return undeclared
+
+
+def _inferred_calls(draft: JoinedManifest) -> set[tuple[str, str, str]]:
+    """Return the section, caller and target of each call that carries no load because it is only inferred."""
+    document = draft.document
+    paths = (path for path in inferred_links(document) if path[2] == "calls")
+    return {(str(path[0]), str(path[1]), str(value_at(document.data, (*path, "to")))) for path in paths}
 
 
 def _data_by_file(sources: Sequence[Source]) -> dict[str, Data]:

@@ -153,3 +153,10 @@ def test_a_new_address_passes_the_gate_and_a_higher_peak_does_not(archlint):
     assert archlint("gate", "HEAD").out.splitlines()[-1].startswith("Passed")
     write(manifest(peak=2000))
     assert archlint("gate", "HEAD").code == 1
+
+
+@pytest.mark.parametrize(("peak", "code"), [(100, 0), (400, 1)])
+def test_removing_a_declaration_hides_no_overload(archlint, peak, code):
+    commit(kubernetes() | manifest(proxy="calls: [web]", peak=100))
+    write(manifest(proxy="description: the cache", peak=peak))
+    assert archlint("gate", "HEAD").code == code
