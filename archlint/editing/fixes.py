@@ -30,13 +30,12 @@ from archlint.engine.texts import load_sources
 from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live
 from archlint.manifest.field_paths import parent_of
-from archlint.manifest.layers import DEPLOYED, FROM
+from archlint.manifest.layers import FROM
 from archlint.manifest.matching import components_of
 from archlint.manifest.pasted.recognising import find_pasted
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.problems import Correction, Path, Place
 from archlint.manifest.text.reader import Document, read
-from archlint.manifest.text.tree import value_at
 
 UNUSED_IGNORE = "MAN014"
 _MAX_ROUNDS = 12
@@ -111,7 +110,7 @@ class Fixer:
         for _ in range(_MAX_ROUNDS):
             report = self._check(self.sources, self._settings_of)
             misplaced = list(_misplaced_ignores(report))
-            if fixes := self._harmless_removals(report, _linked_components):
+            if fixes := self._harmless_removals(report):
                 old_report = self._check_unfiltered(self.sources)
                 self._remove("copied values", fixes)
                 self.sources = self._keep_ignores(old_report, self.sources)
@@ -125,20 +124,25 @@ class Fixer:
         """Take these live versions of the manifests, remove all their copied values, and return their report."""
         self.sources = self._keep_ignores(self._check_unfiltered(self.sources), live)
         report = self._check_unfiltered(self.sources)
-        if fixes := self._harmless_removals(report, _all_components, keeps_ignores=True):
+        if fixes := self._harmless_removals(None):
             self._remove("copied values", fixes)
             self.sources = self._keep_ignores(report, self.sources)
         return self._check_unfiltered(self.sources)
 
-    def _harmless_removals(self, report: Report, typed_in: TypedIn, *, keeps_ignores: bool = False) -> list[Fix]:
-        """Return the fixes that remove copied values, except the typed values that a finding depends on."""
+    def _harmless_removals(self, report: Report | None) -> list[Fix]:
+        """Return the fixes that remove copied values, except the typed values that a finding depends on.
+
+        Without a `report` that shows which ignores are unused, each line with an ignore stays.
+        """
         spared: set[str] | None = set()
 
         def unspared(manifest: Document) -> list[Path]:
-            return [] if spared is None else [path for path in typed_in(manifest) if path[1] not in spared]
+            if spared is None:
+                return []
+            return [(section, name) for section, name, _ in components_of(manifest.data or {}) if name not in spared]
 
         while True:
-            fixes = list(fixes_of_copies(self.sources, self.request, None if keeps_ignores else report, unspared))
+            fixes = list(fixes_of_copies(self.sources, self.request, report, unspared))
             if not fixes or spared is None:
                 return fixes
             before = self._check_unfiltered(self.sources)
@@ -210,15 +214,6 @@ def _risks(report: Report) -> set[tuple[str, object]]:
     """Return the component and the identity of each finding, whatever its place. Unused ignores aren't risks."""
     findings = (finding for finding in report.findings if finding.code != UNUSED_IGNORE)
     return {(found.component, (found.selector, found.subject, found.key, found.severity)) for found in findings}
-
-
-def _all_components(manifest: Document) -> list[Path]:
-    return [(section, name) for section, name, _ in components_of(manifest.data or {})]
-
-
-def _linked_components(manifest: Document) -> list[Path]:
-    """Return the components that set `deployed`, and so leave their values to the deployment files."""
-    return [path for path in _all_components(manifest) if DEPLOYED in value_at(manifest.data, path)]
 
 
 def fixes_of_copies(

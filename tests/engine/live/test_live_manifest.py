@@ -294,10 +294,11 @@ def test_fix_takes_the_copies_from_a_full_manifest_and_changes_no_finding(archli
     assert archlint("check", "--diff").code == 0
 
 
-def test_fix_keeps_what_a_person_has_typed_and_knows_the_drafted_names(check):
+def test_fix_removes_typed_copies_and_knows_the_drafted_names(check):
     web = "services:\n  web: {replicas: 2, calls: [{to: prices, timeout: 1s}, ordres]}\n"
     check(HEAD + web + "  prices: {replicas: 1, tier: critical, origins: {replicas: read a:1}}\n", "--fix")
-    assert Path("archlint.yaml").read_text() == HEAD + web.replace("ordres", "orders") + "  prices: {tier: critical}\n"
+    fixed = web.replace("ordres", "orders").replace("replicas: 2, ", "")
+    assert Path("archlint.yaml").read_text() == HEAD + fixed + "  prices: {tier: critical}\n"
 
 
 def test_fix_keeps_a_copy_that_has_a_comment_of_a_person(check):
