@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from functools import cache
+from functools import cache, cached_property
 from typing import Final, NamedTuple, TypeVar, cast
 
 from msgspec.structs import replace
@@ -22,8 +22,11 @@ from archlint.version import BUILT_IN
 lazy from archlint.engine.findings.results import ReportedFinding
 lazy from archlint.files.revision import Difference
 lazy from archlint.gate.attribution.causes import CauseFinder
+lazy from archlint.gate.attribution.file_trials import FileTrials
+lazy from archlint.gate.attribution.moved_files import files_with_moves
 lazy from archlint.gate.attribution.reverting import LinkWithOthers, RevertTrials
 lazy from archlint.gate.context import GateContext
+lazy from archlint.gate.diff.lines import ChangedFile
 lazy from archlint.gate.matching.systems import SystemPair
 lazy from archlint.gate.snapshots.added_loads import JoinedSystems
 lazy from archlint.gate.snapshots.rewriting import Rewrite
@@ -86,6 +89,7 @@ class RevisionPair:
         self.coverage_diff: Final = cache(
             lambda name: CoverageDiff(self.matching.pair(name), context.file, context.changed)
         )
+        self._causes_across_moves = cache(self._find_causes_across_moves)
         self._analyses: dict[object, object] = {}
 
     def with_other_head(self, trial: RevisionSnapshot) -> RevisionPair:
@@ -112,11 +116,40 @@ class RevisionPair:
     def find_causes(self, system: str, link: LinkWithOthers | None = None) -> CauseFinder:
         """Return the edits of one system, in the changed files that a draft has read. `link` is for their trials."""
         context = self.context
+        trials = RevertTrials(self.matching, system, context.request, context.settings_of, link)
+        return self._cause_finder(system, context.file, trials)
+
+    def _find_causes_across_moves(self, system: str) -> CauseFinder:
+        """Return the edits of one system, without those that only move text to another file."""
+        causes: CauseFinder = self.causes(system)
+        moved = self._files_with_moves
+        if not moved:
+            return causes
+        return self._cause_finder(system, lambda name: moved.get(name) or self.context.file(name), causes.reverting)
+
+    def _cause_finder(self, system: str, file: Callable[[str], ChangedFile], trials: RevertTrials) -> CauseFinder:
+        pair = self.matching.pair(system)
+        return CauseFinder(pair, self.edits.diff, file, self._changed_inputs, trials, lambda: self._file_trials)
+
+    @cached_property
+    def _file_trials(self) -> FileTrials:
+        return FileTrials(self.context, self.head)
+
+    @cached_property
+    def _changed_inputs(self) -> list[str]:
+        """Return the changed files that a draft has read."""
         drafts = (*self.base.drafts.values(), *self.head.drafts.values())
         read_files = {name for draft in drafts for name in draft.files}
-        changed = [name for name in context.changed if name in read_files]
-        trials = RevertTrials(self.matching, system, context.request, context.settings_of, link)
-        return CauseFinder(self.matching.pair(system), self.edits.diff, context.file, changed, trials)
+        return [name for name in self.context.changed if name in read_files]
+
+    @cached_property
+    def _files_with_moves(self) -> dict[str, ChangedFile]:
+        context = self.context
+        manifests = {source.name for source in (*self.base.sources, *self.head.sources)}
+        names = list(dict.fromkeys((*self._changed_inputs, *(name for name in context.changed if name in manifests))))
+        growth = [len(file.head) - len(file.base) for file in map(context.file, names)]
+        may_move = min(growth, default=0) < 0 < max(growth, default=0)
+        return files_with_moves(names, context.file) if may_move else {}
 
     def differs_only_by_form(self, finding: ReportedFinding) -> bool:
         """Return whether a built-in check's risk comes or goes in a change that only renames or reformats.
@@ -152,7 +185,10 @@ class RevisionPair:
         is_about_source_code = is_of_change and finding.code in self.head.report.codes_visiting(*CODE_SUBJECTS)
         if is_about_source_code:
             return finding  # an edit would quote the source code, which may hold a secret
-        edits = self.causes(finding.system).to_show(finding, is_of_change=is_of_change)
+        # What is added or removed has no other version, however similar some text in another file is.
+        has_one_side = finding.is_removed or self.matching.pair(finding.system).is_added(finding.component)
+        causes = self.causes if has_one_side else self._causes_across_moves
+        edits = causes(finding.system).to_show(finding, is_of_change=is_of_change)
         return replace(finding, edits=edits)
 
 

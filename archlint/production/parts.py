@@ -50,6 +50,17 @@ class PartlyKnown(str):
         return made
 
 
+class Composed(str):
+    """A command line or URL that a template builds. The aliases of its `template` line are the values in it."""
+
+    template: Origin
+
+    def __new__(cls, text: str, template: Origin) -> Self:
+        made = super().__new__(cls, text)
+        made.template = template
+        return made
+
+
 def gaps_of(*values: object) -> tuple[str, ...]:
     """Return the identity of each unknown piece of these scalars that has one, such as its variable's name."""
     return tuple(gap for value in values for gap in getattr(value, "gaps", ()))
@@ -113,7 +124,7 @@ class SourceFile(ReadOnce, ABC):
         """Return the parsed documents of the file, without empty ones. Raises SourceError."""
 
 
-@compare_without("expression")
+@compare_without("expression", "composed_at")
 class Origin(Struct, frozen=True):
     """The place that a fact of a draft came from. `note` says how it was read, if the place alone does not show that.
 
@@ -135,6 +146,8 @@ class Origin(Struct, frozen=True):
     """The key that the file leaves out, if the fact follows from that of a single key."""
     expression: Origin | None = None
     """The property that reads the value, if this place is a variable or parameter."""
+    composed_at: Origin | None = None
+    """The `template` of a `Composed` text, if this place is only one of the values in it."""
 
     @property
     def place(self) -> Place:
@@ -352,6 +365,8 @@ class Part:
     @property
     def origin(self) -> Origin:
         """Return the location to highlight: the key in a mapping, or the value itself in a list."""
+        if type(self.value) is Composed:
+            return Origin(self.file, *self._span, composed_at=self.value.template)
         return Origin(self.file, *self._span)
 
     @property

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from msgspec.structs import replace
 
@@ -24,8 +24,16 @@ def questions_on_plans(system: System, analyses: Analyses, checks: Sequence[Chec
 
     Leave out a question if none of the `checks` would use its answer.
     """
-    components = filter(may_have_limits, system.components.values())
-    breaches = [breach for component in components for breach in _beyond_some_plan(component, analyses)]
+    return questions_on_breaches(breaches_of_some_plans(system.components.values(), analyses), checks)
+
+
+def breaches_of_some_plans(components: Iterable[Component], analyses: Analyses) -> list[Breach]:
+    limited = filter(may_have_limits, components)
+    return [breach for component in limited for breach in _beyond_some_plan(component, analyses)]
+
+
+def questions_on_breaches(breaches: Iterable[Breach], checks: Sequence[Check]) -> list[Question]:
+    """Return a question for each component that has one of these breaches and no plan."""
     worst: dict[Component, Breach] = {}
     for breach in sorted(breaches, key=lambda breach: (-breach.exposure, -breach.measured.value)):
         holder = breach.subject.plan_holder

@@ -12,6 +12,7 @@ FOR_ADVICE = 1_000  # of one answer, such as `headroom`
 FOR_ROLLBACKS = 1_500  # of the edits of one system
 FOR_CITED_CODE = 4_000  # an edit that isn't tried only needs a review, and doesn't block
 FOR_JOINT_ROLLBACKS = 6_000  # nothing else shows which edit has caused a finding in another system
+FOR_FILE_ROLLBACKS = 2_400  # counts the files that are read again: 24 trials of a small repository, 4 of 600 files
 
 MIN_TRIAL_COST = 40
 """A trial of a small system takes about as long as a trial of this many components."""

@@ -11,6 +11,7 @@ from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.results import LIVE_MANIFEST, FileVerdict, Question, Report, ReportedFinding
 from archlint.gate.asking.touched import production_edits
 from archlint.gate.matching.elements import element_at
+lazy from archlint.gate.asking.plans import questions_on_outgrown_plans
 lazy from archlint.gate.asking.replaced_keys import questions_on_keys
 lazy from archlint.gate.asking.typical_answers import TypicalAnswers
 lazy from archlint.gate.head_findings import HeadFindings
@@ -62,10 +63,16 @@ def _ask(head: HeadFindings) -> dict[tuple[str, str], tuple[str, Question]]:
         for question, edit in (
             *questions_on_keys(as_written, change.context.request.today),
             *answers.questions(head.report),
+            *(questions_on_outgrown_plans(pair, edits, change) if _may_need_a_plan(head.report) else ()),
         ):
             edited_file, _ = change.edit_list.line_of(edit)
             asked.setdefault(question.fact, (edited_file, question))
     return asked
+
+
+def _may_need_a_plan(report: Report) -> bool:
+    """Return whether a check missed a setting, which a plan is."""
+    return any(need.startswith("settings.") for group in report.not_evaluated for need in group.needs)
 
 
 def _verdict(file: str, questions: Sequence[Question], report: Report) -> FileVerdict:

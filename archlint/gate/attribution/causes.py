@@ -17,6 +17,7 @@ from archlint.gate.attribution.edit_words import (
     PublicValues,
     added_section,
     edit_of_field,
+    edit_of_flag,
     edit_of_key,
     is_in_new_object,
 )
@@ -25,6 +26,8 @@ from archlint.gate.diff.fields import SETTINGS, ChangedField, line_of_deletion, 
 from archlint.gate.diff.line_values import HEADING, assignments_on
 from archlint.gate.diff.lines import ChangedFile, safe_to_show
 from archlint.manifest.text.credentials import names_a_secret
+lazy from archlint.gate.attribution.file_trials import FileTrials
+lazy from archlint.gate.attribution.line_reverts import Revert, reverted_text, reverts_on_line
 lazy from archlint.gate.attribution.revealed_values import RevealedValues
 lazy from archlint.gate.attribution.reverting import RevertTrials
 lazy from archlint.gate.matching.systems import SystemPair
@@ -47,7 +50,9 @@ class CauseFinder:
         file: Callable[[str], ChangedFile],
         changed: Sequence[str],
         reverting: RevertTrials,
+        file_trials: Callable[[], FileTrials],
     ) -> None:
+        self._file_trials = file_trials
         self._pair = pair
         self._diff = diff
         self._file = file
@@ -110,7 +115,7 @@ class CauseFinder:
 
     def to_show(self, finding: ReportedFinding, *, is_of_change: bool) -> tuple[Edit, ...]:
         """Return the edits to show as a finding's causes. Show none rather than one that may be unrelated."""
-        return self._described(self._likeliest_edits(finding, is_of_change=is_of_change), finding)
+        return self._in_words(self._likeliest_edits(finding, is_of_change=is_of_change), finding)
 
     def proven_causes(self, finding: ReportedFinding) -> tuple[Edit, ...]:
         """Return the displayable edits whose rollback removes or eases the finding, which may be in another system."""
@@ -127,7 +132,42 @@ class CauseFinder:
         edits = tuple(self._first_lines(causes))
         if edits and not any(self._file(edit.file).is_changed(edit.line) for edit in edits):
             edits = self._guess_edits_from_lines(finding, edits) or edits
-        return self._described(edits, finding)
+        return self._in_words(edits, finding)
+
+    def _in_words(self, edits: Iterable[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
+        return tuple(self._with_causing_keys(edit, finding) for edit in self._described(edits, finding))
+
+    def _with_causing_keys(self, edit: Edit, finding: ReportedFinding) -> Edit:
+        """If a line of a deployment file has several edits, return those whose revert ends the finding, or else all."""
+        if edit.file not in self._changed or finding.is_removed or self._pair.is_added(finding.component):
+            return edit
+        file = self._file(edit.file)
+        values = values_by_line(file).get(edit.line, [])
+        reverts = reverts_on_line(values) if file.base and _may_have_several_edits(values, file, edit.line) else []
+        if len(reverts) < 2:
+            return edit
+        # If one of several reverts is enough, name the key that sets the finding's field.
+        reverts.sort(key=lambda revert: revert.value.key != edit.name)
+        needed = self._file_trials().needed_reverts(
+            finding, reverts, lambda chosen: {file.name: reverted_text(file, chosen)}
+        )
+        if needed == []:
+            return edit  # it is about something else, such as a removed line below
+        edits = (self._edit_of_revert(file.name, revert, finding) for revert in needed or reverts)
+        first, *others = {edit.written.subject: edit for edit in edits}.values()
+        return replace(first, same_line=tuple(others))
+
+    def _edit_of_revert(self, file: str, revert: Revert, finding: ReportedFinding) -> Edit:
+        value = revert.value
+        edit = self._describe_change(file, value, _printed_by(finding))
+        details = self._edit_of_value(file, value, finding)
+        flag = revert.flag
+        is_in_text = flag is not None and flag.name != value.key and not value.is_secret
+        if flag and is_in_text and (of_flag := edit_of_flag(details, flag, self._public)):
+            details = of_flag
+            placeholder = DIFFERENT if flag.head else THERE
+            edit = Edit(file, value.line, flag.name, (details.before or placeholder) if flag.base else "")
+        return replace(edit, full_name=details.full_key, details=details)
 
     def _described(self, edits: Iterable[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
         """Return the edits as reports name them: by the key that they replace, if any, and with their full path."""
@@ -144,7 +184,7 @@ class CauseFinder:
         edits = []
         for edit in self._one_per_line(causes)[:_MAX_SHOWN]:
             on_line = (other for other in causes if (other.file, other.line) == (edit.file, edit.line))
-            # One key of a deployment file may set several fields.
+            # One key of a deployment file may set several fields, so `_with_causing_keys` finds those.
             others = () if edit.file in self._changed else tuple(other for other in on_line if other != edit)
             edits.append(replace(edit, same_line=others))
         return edits
@@ -187,13 +227,16 @@ class CauseFinder:
         value = candidates[0]
         if field is not None and field.either.is_whole and field.base is None and value.base is None:
             return added_section(edit.file, value)
-        printed |= self._changed_texts
+        return self._edit_of_value(edit.file, value, finding)
+
+    def _edit_of_value(self, file: str, value: ChangedValue, finding: ReportedFinding) -> WrittenEdit:
+        printed = _printed_by(finding) | self._changed_texts
         before = self._public.before(value, printed)
-        details = edit_of_key(edit.file, value, before, self._public.after(value, printed), self._pair.head)
+        details = edit_of_key(file, value, before, self._public.after(value, printed), self._pair.head)
         has_old_component = bool(finding.component) and not self._pair.is_added(finding.component)
         return replace(
             details,
-            is_override=details.kind == "added" and has_old_component and not is_in_new_object(edit.file, value),
+            is_override=details.kind == "added" and has_old_component and not is_in_new_object(file, value),
         )
 
     @cached_property
@@ -393,11 +436,33 @@ class CauseFinder:
 
         `derived` are edits of computed values, whose own lines are unchanged. Try in this order: a line that had one of
         their old values, a line with a name from the finding, the only changed line in the finding's block, and the
-        only changed line at all.
+        only changed line at all. A guess in one of several changed files is tested.
         """
+        values = self._changed_values
+        edits = self._guess_among(values, finding, derived)
+        files = list(dict.fromkeys((*(edit.file for edit in edits), *(file for file, _ in values))))
+        is_in_own_file = all(edit.file == finding.file for edit in edits)
+        if is_in_own_file or (len(files) < 2 and not self._has_edited_manifest):
+            return edits
+        needed = self._file_trials().needed_reverts(finding, files, self._base_texts)
+        if needed is None:  # a whole file matches any name, so that is no evidence
+            needed = [name for name in files if self._file(name).base and self._file(name).head]
+        return self._guess_among([(file, value) for file, value in values if file in needed], finding, derived)
+
+    @property
+    def _has_edited_manifest(self) -> bool:
+        head = self._pair.head
+        manifest = self._file(head.manifest.name) if head and head.is_written else None
+        return manifest is not None and manifest.base != manifest.head
+
+    def _base_texts(self, names: Iterable[str]) -> dict[str, str]:
+        return {name: "".join(f"{line}\n" for line in self._file(name).base) for name in names}
+
+    def _guess_among(
+        self, values: Sequence[tuple[str, ChangedValue]], finding: ReportedFinding, derived: Sequence[Edit]
+    ) -> tuple[Edit, ...]:
         base_values = {edit.before for edit in derived}
         names = _names_in(finding)
-        values = self._changed_values
         block = () if finding.is_removed or derived else self._file(finding.file).block_at(finding.place.line)
         had_value = ((file, value) for file, value in values if value.base and value.base in base_values)
         had_name = ((file, value) for file, value in values if value.base in names)
@@ -484,7 +549,7 @@ class CauseFinder:
         place = field.base.snapshot.line_of(field.base.path) if field.base else None
         if not place:
             return {}
-        name, line = place
+        name, line = self._file(place[0]).place_of_base_line(place[1])
         file = self._file(name)
         return {} if line in file.base_secrets else assignments_on(file.base, line)
 
@@ -513,6 +578,16 @@ class CauseFinder:
         """Return whether a deployment file loses the whole mapping or block with this name at the line."""
         removal = ChangedValue(line, key=HEADING, base=heading, head=None)
         return file in self._changed and removal in values_by_line(self._file(file)).get(line, ())
+
+
+def _may_have_several_edits(values: Sequence[ChangedValue], file: ChangedFile, line: int) -> bool:
+    """Return whether a line has brackets and several changed values, or a changed text with flags or parameters."""
+    if line not in file.replaced:
+        return False
+    scalars = [value for value in values if value.key != HEADING]
+    has_brackets = any(bracket in file.head[line - 1] for bracket in "{[")
+    texts = (f"{value.base} {value.head}" for value in scalars if value.base and value.head)
+    return (has_brackets and len(scalars) > 1) or any("=" in text or " -" in text for text in texts)
 
 
 def _removal(finding: ReportedFinding, line: int) -> Edit:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Container, Sequence
 from functools import cached_property
 
@@ -19,14 +20,17 @@ from archlint.gate.diff.secrets import open_values
 from archlint.gate.snapshots.rewriting import NEW_ITEM, FieldLocation
 from archlint.gate.snapshots.values import FieldValue, field_at
 from archlint.manifest.field_paths import format_route
-from archlint.manifest.text.credentials import HIDDEN
+from archlint.manifest.text.credentials import HIDDEN, names_a_secret
 from archlint.manifest.text.tree import ABSENT, value_at
 lazy from archlint.gate.diff.changed_values import ChangedValue
+lazy from archlint.gate.diff.flags import Flag, FlagEdit
 lazy from archlint.gate.matching.systems import SystemPair
 lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
 lazy from archlint.production.value_edits import ValueEdit
 
 _FLAGS = ("true", "false")
+_SWITCHES = (*_FLAGS, "yes", "no", "on", "off")
+_WORD = re.compile(r"(?:(?<=-Xm[nsx])|(?<![\w.]))(?!Xm[nsx])[\w.]{1,200}")
 _BLOCKS_WITH_TYPE = ("resource", "data")
 
 
@@ -52,6 +56,10 @@ class PublicValues:
             return ""
         text = safe_to_show(value.key, value.head, printed)
         return text if text in printed or text in _FLAGS or text in self._in_head else ""
+
+    def has_word(self, word: str) -> bool:
+        """Return whether a word is part of a value that is no secret, such as of a deployed command line."""
+        return any(word in _WORD.findall(text) for text in (*self._in_base, *self._in_head) if word in text)
 
     @cached_property
     def _in_base(self) -> set[str]:
@@ -82,6 +90,28 @@ def edit_of_key(file: str, value: ChangedValue, before: str, after: str, head: S
     if not edit.subject:
         return WrittenEdit(file, value.line, "changed", owner="a secret" if value.is_secret else "the line")
     return replace(edit, before=before) if section is value.source else edit
+
+
+def edit_of_flag(command: WrittenEdit, flag: FlagEdit, public: PublicValues) -> WrittenEdit | None:
+    """Return the edit of one flag of a command line, or None if the flag has no name that may be shown."""
+    if not command.key or not (flag.name.startswith("-") or (flag.name and public.has_word(flag.name))):
+        return None
+    return replace(
+        command,
+        kind=_kind(flag.base, flag.head),
+        key=f"{command.key} {flag.name}",
+        before=_value_of_flag(flag.base, public),
+        after=_value_of_flag(flag.head, public),
+        is_override=flag.base is None,
+    )
+
+
+def _value_of_flag(flag: Flag | None, public: PublicValues) -> str:
+    """Return a flag's value, or "" if it has none or that may be a secret."""
+    if flag is None or names_a_secret(flag.name):
+        return ""
+    is_safe = flag.value in _SWITCHES or (safe_to_show(flag.name, flag.value) and public.has_word(flag.value))
+    return flag.value if is_safe else ""
 
 
 def _is_patch(section: ValueEdit, value: ValueEdit, head: SystemSnapshot | None) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterator
+from itertools import starmap
 from typing import NamedTuple
 
 from msgspec import Struct
@@ -57,7 +58,7 @@ def has_new_content(file: ChangedFile, line: int) -> bool:
 
 def _values_by_line(file: ChangedFile) -> dict[int, list[ChangedValue]]:
     by_line: dict[int, list[ChangedValue]] = {}
-    for old, new in _with_renamed_blocks(file):
+    for old, new in starmap(_without_false_rename, _with_renamed_blocks(file)):
         written = new or old
         assert written is not None
         is_secret = bool(old and old.line in file.base_secrets) or bool(new and new.line in file.head_secrets)
@@ -66,6 +67,15 @@ def _values_by_line(file: ChangedFile) -> dict[int, list[ChangedValue]]:
         if value.base != value.head:
             by_line.setdefault(line, []).append(value)
     return dict(sorted(by_line.items()))
+
+
+def _without_false_rename(old: _Written | None, new: _Written | None) -> tuple[_Written | None, _Written | None]:
+    """Return both sides as values of their key if only one is a block, whose text is that key and not a value."""
+    if old is None or new is None or (old.key == HEADING) == (new.key == HEADING):
+        return old, new
+    if old.key == HEADING:
+        return old._replace(key=new.key, text=""), new
+    return old, new._replace(key=old.key, text="")
 
 
 def _with_renamed_blocks(file: ChangedFile) -> Iterator[tuple[_Written | None, _Written | None]]:

@@ -155,7 +155,7 @@ def line_of_deletion(change: ChangedField, file: Callable[[str], ChangedFile]) -
     base_place = change.base.snapshot.line_of(change.base.path)
     if base_place is None:
         return None
-    base_file, base_line = base_place
+    base_file, base_line = file(base_place[0]).place_of_base_line(base_place[1])
     deleted_at = file(base_file).deleted.get(base_line)
     if deleted_at is None:
         return None

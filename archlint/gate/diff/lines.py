@@ -78,6 +78,10 @@ class ChangedFile(ReadOnce):
         """Return the numbers of the head lines that are inside a secret."""
         return secret_lines(self.head)
 
+    def place_of_base_line(self, line: int) -> tuple[str, int]:
+        """Return the file whose `base` has this line of the base revision, and the line's number there."""
+        return self.name, line
+
     def is_changed(self, line: int) -> bool:
         """Return whether the change writes this line of the head file, or deletes lines there."""
         return line in self.replaced or line in self.deleted.values()

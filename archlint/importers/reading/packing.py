@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from archlint.production.certainty import Guess
-from archlint.production.parts import UNKNOWN, Entry, Fields, Items, Origin, Part, SourceFile, Span, Unknown
+from archlint.production.parts import UNKNOWN, Composed, Entry, Fields, Items, Origin, Part, SourceFile, Span, Unknown
 from archlint.production.values import Link, LinkedFields, LinkedItems
 
 _LONGEST_WORD = 32
@@ -99,6 +99,9 @@ class Packer:
             return ["guess", value]
         if isinstance(value, Link):
             return ["link", value.text, value.targets, value.gaps]
+        if isinstance(value, Composed):
+            origins = (value.template, *value.template.aliases)
+            return ["composed", str(value), *(self._place_number(at.file, (at.start, at.end)) for at in origins)]
         if not isinstance(value, Fields | Items):
             raise LookupError
         if (key := (id(value), file)) in self._packed_at:
@@ -130,6 +133,10 @@ class Packer:
             return Unknown(data) if data else UNKNOWN
         if kind == "guess":
             return Guess(*data)
+        if kind == "composed":
+            text, *numbers = data
+            template, *values = (Origin(file, *span) for file, span in (self._places[number] for number in numbers))
+            return Composed(text, template.also_at(*values))
         if kind == "link":
             text, targets, gaps = data
             return Link(text, tuple(targets), tuple(gaps))

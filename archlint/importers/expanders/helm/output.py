@@ -18,7 +18,7 @@ from archlint.importers.reading.files import ParsedFile
 from archlint.importers.reading.yaml_tree import read_yaml
 from archlint.importers.selection.given_values import is_secret_or_release
 from archlint.knowledge.words import word_set
-from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Fields, Items, Part, SourceError, Span, pointed_at
+from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Composed, Fields, Items, Part, SourceError, Span, pointed_at
 
 _SEPARATOR = re.compile(r"---(?<![^\n]---)")
 """Matches `---` at the start of a line. A pattern that begins with its text is found many times as fast."""
@@ -226,10 +226,21 @@ class Output:
             elif name == "image" and isinstance(value, str):
                 # An empty path or tag, as in `app:`, is one that the pipeline sets.
                 value = _EMPTY_IN_IMAGE.sub(UNKNOWN_TEXT, value)
+            elif isinstance(value, str) and (" " in value or "://" in value):
+                value = self._with_template(value, value_span)
             return self._origin_of_text(value_span, key_line).with_value(value)
         # A collection that was printed whole, as by `toYaml`, points to its values file.
         collection_origin = self._collections_by_line.get(self._line(value_span[0])) if isinstance(name, str) else None
         return (collection_origin or self._origin_of_text(key, key_line)).with_value(value)
+
+    def _with_template(self, text: str, span: Span) -> str:
+        """Return a text with its template line and values, unless one of these alone has all of it."""
+        line = self._line(span[0])
+        pieces = self._values_by_line.get(line, ())
+        if not pieces or any(text.strip() in piece for piece in pieces):
+            return text
+        values = (piece.place.origin for piece in pieces if piece.place is not None and piece.strip() in text)
+        return Composed(text, self._places[line + 1].origin.also_at(*values))
 
     def _put(self, fields: Fields, key: str, part: Part, span: Span) -> None:
         """Add a part to a mapping. If its key comes from a template and its value does not, record that line too."""
