@@ -145,13 +145,15 @@ def _reverts_in_list(items: ValueEdit, values: Sequence[ChangedValue]) -> Iterat
     head = list(_ITEM.finditer(items.after.file.text, entry.value_start, entry.end))
     head_words = [word[0].strip(" \"'") for word in head]
     edits = flag_edits(base, head_words)
+    is_secret = any(value.is_secret for value in values)
+    whole_list = ChangedValue(values[0].line, str(items.after.name), "", "", is_secret, items)
     if not head or not any(flag.name for flag in edits):
-        yield Revert(values[0], entry.value_start, entry.end, json.dumps(base))
+        yield Revert(whole_list, entry.value_start, entry.end, json.dumps(base))
         return
     for flag in edits:
         start, end = _span_in(head, flag)
         text = ", ".join(json.dumps(base[index]) for index in flag.base.words) if flag.base else ""
-        value = next((value for value in values if value.key == flag.name), values[0])
+        value = next((value for value in values if value.key == flag.name), whole_list)
         yield Revert(value, start, end, text if flag.head else f", {text}", flag)
 
 

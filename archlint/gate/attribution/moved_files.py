@@ -109,7 +109,8 @@ def _likeliest_source(new: _Section, candidates: Sequence[_Section]) -> _Section
     # The path comes first, because an edit may make a section equal to that of another chart or environment.
     words = _PATH_WORD.findall(new.file)
     return max(
-        candidates, key=lambda old: (_similarity(_PATH_WORD.findall(old.file), words), _similarity(old.lines, new.lines))
+        candidates,
+        key=lambda old: (_similarity(_PATH_WORD.findall(old.file), words), _similarity(old.lines, new.lines)),
     )
 
 

@@ -28,7 +28,7 @@ def anchor(finding: ReportedFinding) -> str:
 def findings_section(review: Review) -> Html:
     shown = sorted(distinct_findings(review.report.findings), key=by_urgency)
     if not shown:
-        return section("findings", "Findings", "No findings.")
+        return section("findings", "Findings", "No open findings." if review.report.findings else "No findings.")
     sources = Sources(review.report.sources)
     entries = (_finding_entry(finding, review, sources, is_open=index == 0) for index, finding in enumerate(shown))
     no_match = tag(

@@ -8,6 +8,7 @@ from importlib.resources import files
 
 from archlint.queries.review import Review
 from archlint.report.diagram.shapes import RULES
+from archlint.report.html.accepted import accepted_section
 from archlint.report.html.budgets import budgets
 from archlint.report.html.costs import cost_section
 from archlint.report.html.failures import failures
@@ -26,6 +27,7 @@ MENU = {
     "headroom": "Headroom",
     "teams": "Teams",
     "findings": "Findings",
+    "accepted": "Accepted",
     "questions": "Questions",
     "proofs": "Tests",
     "dates": "Deadlines",
@@ -41,6 +43,7 @@ def page(review: Review, fail_on: str = "error") -> str:
         "headroom": limits(review),
         "teams": teams(review),
         "findings": findings_section(review),
+        "accepted": accepted_section(review),
         "questions": questions_section(review),
         "proofs": proofs_section(review),
         "dates": dates_section(review),

@@ -21,6 +21,7 @@ from archlint.report.findings.not_checked import not_checked_line
 from archlint.report.findings.ranking import worst_of_each_check
 from archlint.report.findings.text_header_footer import verdict_line
 from archlint.report.footer import production_lines
+from archlint.report.html.accepted import accepted_risks, first_accepted
 from archlint.report.html.findings import anchor, title_of
 from archlint.report.html.markup import Html, tag
 from archlint.report.html.objectives import objectives_sentence, objectives_table
@@ -36,6 +37,7 @@ def summary(review: Review, fail_on: str) -> Html:
     columns = (
         tag("div", tag("h2", "What to expect"), facts),
         tag("div", tag("h2", "Fix first"), _fix_first_list(review)),
+        first_accepted(review),
     )
     return tag(
         "div",
@@ -135,7 +137,8 @@ def _fix_first_list(review: Review) -> Iterator[Html]:
     findings = distinct_findings(review.report.findings)
     risks = [finding for finding in findings if finding.severity > INFO]
     if not risks:
-        yield tag("p", "No errors or warnings.", class_="soft")
+        text = "No open errors or warnings." if accepted_risks(review) else "No errors or warnings."
+        yield tag("p", text, class_="soft")
     top_findings = _most_urgent(review, risks or findings)
     about_worst_failure = _finding_of_worst_loss(review, [*top_findings, *sorted(findings, key=by_urgency)])
     if about_worst_failure is not None and about_worst_failure not in top_findings:

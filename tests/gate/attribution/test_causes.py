@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.support.gate.documented_risks import CHANGES, GATE, LIVE, PUBLIC_WEB, RATES, files
-from tests.support.gate.repository import commit, edit, write
+from tests.support.gate.repository import commit, edit, git, write
 from tests.support.gate.running import edits_of
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
@@ -68,3 +70,28 @@ def test_each_of_many_findings_has_its_cause(archlint):
     report = unwrapped_report(archlint)
     for key in ("retries", "acks", "spot", "lease", "deploy"):
         assert f"Blocked: `{key}" in report
+
+
+COMPOSE = """\
+services:
+  web:
+    image: example.org/web:1.0
+    ports: ["80:8080"]
+    environment: {DATABASE_URL: "postgres://db/shop"}
+  db:
+    image: postgres:17
+    volumes: [data:/var/lib/postgresql/data]
+volumes:
+  data: {}
+"""
+
+
+@pytest.mark.parametrize("is_new", [True, False])
+@pytest.mark.parametrize(("name", "text"), [("data.json", '{"kind": "db"}\n'), ("labels.yaml", "team: db\n")])
+def test_an_unrelated_file_is_not_blamed(archlint, name, text, is_new):
+    commit({"compose.yaml": COMPOSE} | ({} if is_new else {name: text.replace("db", "old")}))
+    edit("compose.yaml", "    volumes: [data:/var/lib/postgresql/data]\n", "")
+    write({name: text})
+    git("add", "--all")
+    report = archlint("gate", "HEAD").out
+    assert re.findall(r"(?m)^(\S+):\d+: Blocked", report) == ["compose.yaml"]

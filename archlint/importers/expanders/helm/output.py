@@ -18,7 +18,17 @@ from archlint.importers.reading.files import ParsedFile
 from archlint.importers.reading.yaml_tree import read_yaml
 from archlint.importers.selection.given_values import is_secret_or_release
 from archlint.knowledge.words import word_set
-from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Composed, Fields, Items, Part, SourceError, Span, pointed_at
+from archlint.production.parts import (
+    UNKNOWN,
+    UNKNOWN_TEXT,
+    Composed,
+    Fields,
+    Items,
+    Part,
+    SourceError,
+    Span,
+    pointed_at,
+)
 
 _SEPARATOR = re.compile(r"---(?<![^\n]---)")
 """Matches `---` at the start of a line. A pattern that begins with its text is found many times as fast."""
