@@ -26,7 +26,7 @@ from archlint.gate.diff.fields import SETTINGS, ChangedField, line_of_deletion, 
 from archlint.gate.diff.line_values import HEADING, assignments_on
 from archlint.gate.diff.lines import ChangedFile, safe_to_show
 from archlint.manifest.text.credentials import names_a_secret
-lazy from archlint.gate.attribution.file_trials import FileTrials
+lazy from archlint.gate.attribution.file_trials import FileTrials, texts_without
 lazy from archlint.gate.attribution.line_reverts import Revert, reverted_text, reverts_on_line
 lazy from archlint.gate.attribution.revealed_values import RevealedValues
 lazy from archlint.gate.attribution.reverting import RevertTrials
@@ -135,7 +135,18 @@ class CauseFinder:
         return self._in_words(edits, finding)
 
     def _in_words(self, edits: Iterable[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
-        return tuple(self._with_causing_keys(edit, finding) for edit in self._described(edits, finding))
+        edits = list(edits)
+        distinct = (edit for edit in edits if not self._only_lost_its_line(edit, edits))
+        return tuple(self._with_causing_keys(edit, finding) for edit in self._described(distinct, finding))
+
+    def _only_lost_its_line(self, edit: Edit, edits: Iterable[Edit]) -> bool:
+        """Return whether an edit's key moved to the line of another edit, as when a flow mapping is spread out."""
+        if edit.file not in self._changed:
+            return False
+        file = self._file(edit.file)
+        values = values_by_line(file)
+        others = (other.line for other in edits if other.file == edit.file and other.line in values)
+        return edit.line not in values and any(file.share_hunk(edit.line, line) for line in others)
 
     def _with_causing_keys(self, edit: Edit, finding: ReportedFinding) -> Edit:
         """If a line of a deployment file has several edits, return those whose revert ends the finding, or else all."""
@@ -143,11 +154,14 @@ class CauseFinder:
             return edit
         file = self._file(edit.file)
         values = values_by_line(file).get(edit.line, [])
-        reverts = reverts_on_line(values) if file.base and _may_have_several_edits(values, file, edit.line) else []
+        # Reverting a key of a new object may only make that invalid.
+        values = [value for value in values if not is_in_new_object(edit.file, value)]
+        reverts = reverts_on_line(values) if _may_have_several_edits(values, file, edit.line) else []
         if len(reverts) < 2:
             return edit
         # If one of several reverts is enough, name the key that sets the finding's field.
-        reverts.sort(key=lambda revert: revert.value.key != edit.name)
+        column = _column_on(edit, finding)
+        reverts.sort(key=lambda revert: (revert.value.column != column, revert.value.key != edit.name))
         needed = self._file_trials().needed_reverts(
             finding, reverts, lambda chosen: {file.name: reverted_text(file, chosen)}
         )
@@ -203,7 +217,17 @@ class CauseFinder:
         named = self._with_full_name(edit, finding)
         if field is None:
             return named
-        return replace(named, details=edit_of_field(edit.file, edit.line, field, list(self.fields.values())))
+        has_harmless = partial(self._has_harmless, field, finding)
+        details = edit_of_field(edit.file, edit.line, field, list(self.fields.values()), has_harmless)
+        return replace(named, details=details)
+
+    def _has_harmless(self, field: ChangedField, finding: ReportedFinding, related: Sequence[ChangedField]) -> bool:
+        """Return whether the finding follows from `field`, and not from all of the related fields."""
+        is_cause = partial(self.reverting.is_cause, finding=finding)
+        if is_cause([field]) is None:  # as for a finding on the edit itself
+            return route_steps(finding.path) == field.route
+        causes = [other for other in related if is_cause([other]) is not False]
+        return field in causes and len(causes) < len(related) and self.reverting.is_enough(causes, related, finding)
 
     def _nearest_field(self, edit: Edit, finding: ReportedFinding) -> ChangedField | None:
         """Return the field nearest to the finding that the edit changes, or else that its line in a manifest does."""
@@ -221,13 +245,26 @@ class CauseFinder:
         values = values_by_line(self._file(edit.file)).get(edit.line, [])
         named = [value for value in values if self._describe_change(edit.file, value, printed).name == edit.name]
         # An edit that is named after its field may be any key on the line. One that has an old value fits best.
-        candidates = named or sorted(values if field else (), key=lambda value: (value.key == HEADING, not value.base))
+        column = _column_on(edit, finding)
+        candidates = named or sorted(
+            values if field else (), key=lambda value: (value.key == HEADING, not value.base, value.column != column)
+        )
         if not candidates:
             return None
         value = candidates[0]
         if field is not None and field.either.is_whole and field.base is None and value.base is None:
             return added_section(edit.file, value)
-        return self._edit_of_value(edit.file, value, finding)
+        details = self._edit_of_value(edit.file, value, finding)
+        if field and field.base and self._is_rewritten_elsewhere(field, edit.file, details):
+            return replace(details, kind="changed", before=safe_to_show(value.key, field.base.text))
+        return details
+
+    def _is_rewritten_elsewhere(self, field: ChangedField, file: str, key: WrittenEdit) -> bool:
+        """Return whether a new key has the field's value, and the old one is deleted from another file."""
+        if key.kind != "added" or field.head is None or key.after != field.head.text:
+            return False
+        deletion = line_of_deletion(field, self._file)
+        return deletion is not None and deletion[0] != file
 
     def _edit_of_value(self, file: str, value: ChangedValue, finding: ReportedFinding) -> WrittenEdit:
         printed = _printed_by(finding) | self._changed_texts
@@ -306,12 +343,29 @@ class CauseFinder:
         if is_of_change:
             edits = list(self._edits_on_lines([place], _printed_by(finding)))[:1]
         else:
-            edits = self._first_lines(self._causes(finding))
+            edits = self._first_lines(self._without_bystanders(self._causes(finding), finding))
         places = [(edit.file, edit.line) for edit in edits] or [place]
-        if any(self._file(name).is_changed(line) for name, line in places):
+        is_edited = any(self._file(name).is_changed(line) for name, line in places)
+        if is_edited and not any(map(self._is_one_of_several_inputs, edits)):
             return tuple(edits)
-        # None of these lines changed, so the value is computed from an edit elsewhere.
+        # The value is computed, perhaps from an edit elsewhere.
         return self._guess_edits_from_lines(finding, edits) or tuple(edit for edit in edits if edit.before)
+
+    def _is_one_of_several_inputs(self, edit: Edit) -> bool:
+        """Return whether the edit's field is read from a text that a template builds, and so only has its last value."""
+        draft = self._pair.head_draft
+        values = (self.fields[route].head for route in self._routes_by_edit.get(edit, ()))
+        origins = (draft.origin(value.path) for value in values if draft and value)
+        return any(origin is not None and origin.composed_at is not None for origin in origins)
+
+    def _without_bystanders(self, causes: list[Edit], finding: ReportedFinding) -> list[Edit]:
+        """If none of the edits near a finding ends it alone, return those that do so together."""
+        if len(causes) < 2 or finding.address is not None or self._pair.is_added(finding.component):
+            return causes
+        are_only_near = all(
+            edit in self._routes_by_edit and self._are_cause([edit], finding) is False for edit in causes
+        )
+        return (self._joint_causes(finding) if are_only_near else []) or causes
 
     def suspects(self, finding: ReportedFinding) -> list[Edit]:
         """Return the finding's causes, or else all edits of its component, or else its line.
@@ -436,27 +490,35 @@ class CauseFinder:
 
         `derived` are edits of computed values, whose own lines are unchanged. Try in this order: a line that had one of
         their old values, a line with a name from the finding, the only changed line in the finding's block, and the
-        only changed line at all. A guess in one of several changed files is tested.
+        only changed line at all. If that gives no line of the finding's file, test which lines matter.
         """
         values = self._changed_values
         edits = self._guess_among(values, finding, derived)
-        files = list(dict.fromkeys((*(edit.file for edit in edits), *(file for file, _ in values))))
-        is_in_own_file = all(edit.file == finding.file for edit in edits)
-        if is_in_own_file or (len(files) < 2 and not self._has_edited_manifest):
+        if edits and all(edit.file == finding.file for edit in edits):
             return edits
-        needed = self._file_trials().needed_reverts(finding, files, self._base_texts)
+        hunks = [hunk for name in self._changed for hunk in self._file(name).revertible_hunks]
+        if not hunks or (len(hunks) == 1 and not self._has_edited_manifest):
+            return edits
+        hunks.sort(key=lambda hunk: not any(hunk.has(edit.file, edit.line) for edit in edits))
+        needed = self._file_trials().needed_reverts(finding, hunks, partial(texts_without, file=self._file))
         if needed is None:  # a whole file matches any name, so that is no evidence
-            needed = [name for name in files if self._file(name).base and self._file(name).head]
-        return self._guess_among([(file, value) for file, value in values if file in needed], finding, derived)
+            edited = [(name, value) for name, value in values if self._file(name).base and self._file(name).head]
+            return self._guess_among(edited, finding, derived)
+        by_hunk = ([(name, value) for name, value in values if hunk.has(name, value.line)] for hunk in needed)
+        return tuple(edit for in_hunk in filter(None, by_hunk) for edit in self._edits_of(in_hunk, finding, derived))
+
+    def _edits_of(
+        self, in_hunk: Sequence[tuple[str, ChangedValue]], finding: ReportedFinding, derived: Sequence[Edit]
+    ) -> tuple[Edit, ...]:
+        """Return the edits that stand for a hunk which is known to cause the finding."""
+        first = self._edit_for_value(*in_hunk[0], _printed_by(finding))
+        return self._guess_among(in_hunk, finding, derived) or (first,)
 
     @property
     def _has_edited_manifest(self) -> bool:
         head = self._pair.head
         manifest = self._file(head.manifest.name) if head and head.is_written else None
         return manifest is not None and manifest.base != manifest.head
-
-    def _base_texts(self, names: Iterable[str]) -> dict[str, str]:
-        return {name: "".join(f"{line}\n" for line in self._file(name).base) for name in names}
 
     def _guess_among(
         self, values: Sequence[tuple[str, ChangedValue]], finding: ReportedFinding, derived: Sequence[Edit]
@@ -578,6 +640,10 @@ class CauseFinder:
         """Return whether a deployment file loses the whole mapping or block with this name at the line."""
         removal = ChangedValue(line, key=HEADING, base=heading, head=None)
         return file in self._changed and removal in values_by_line(self._file(file)).get(line, ())
+
+
+def _column_on(edit: Edit, finding: ReportedFinding) -> int | None:
+    return finding.place.column if (finding.file, finding.place.line) == (edit.file, edit.line) else None
 
 
 def _may_have_several_edits(values: Sequence[ChangedValue], file: ChangedFile, line: int) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Sequence
+from collections.abc import Callable, Container, Sequence
 from functools import cached_property
 
 from msgspec.structs import replace
@@ -23,6 +23,7 @@ from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.credentials import HIDDEN, names_a_secret
 from archlint.manifest.text.tree import ABSENT, value_at
 lazy from archlint.gate.diff.changed_values import ChangedValue
+lazy from archlint.gate.diff.declared_values import with_other_key
 lazy from archlint.gate.diff.flags import Flag, FlagEdit
 lazy from archlint.gate.matching.systems import SystemPair
 lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
@@ -167,8 +168,17 @@ def _outermost_section(value: ValueEdit, file: str) -> ValueEdit:
     return sections[-1] if sections else value
 
 
-def edit_of_field(file: str, line: int, field: ChangedField, changes: Sequence[ChangedField]) -> WrittenEdit:
-    """Return the edit of a manifest's field, or of a whole element. `changes` are all single values that differ."""
+def edit_of_field(
+    file: str,
+    line: int,
+    field: ChangedField,
+    changes: Sequence[ChangedField],
+    has_harmless: Callable[[Sequence[ChangedField]], bool],
+) -> WrittenEdit:
+    """Return the edit of a manifest's field, or of a whole element. `changes` are all single values that differ.
+
+    `has_harmless` tells whether some of the values that change with the field have no part in the finding.
+    """
     value = field.either
     owner = owner_of(value.path)
     label = label_of(owner, value.snapshot, is_quoted=True)
@@ -179,8 +189,10 @@ def edit_of_field(file: str, line: int, field: ChangedField, changes: Sequence[C
     depth = len(field.route) - len(owner.keys) + 1
     related = [other for other in changes if other.route[:depth] == field.route[:depth]]
     edited = _outer_field(field, depth) or field
-    if len(related) == 1 and _is_written_as_mapping(edited.base) and _is_written_as_mapping(edited.head):
+    has_keys = _is_written_as_mapping(edited.base) and _is_written_as_mapping(edited.head)
+    if has_keys and (len(related) == 1 or (not any(map(with_other_key, related)) and has_harmless(related))):
         edited = field
+        related = [field]
     value = edited.either
     path = _route_of(value)
     written_path = value.snapshot.written_path(value.path)

@@ -22,7 +22,7 @@ _KIND = re.compile(r"kind: {1,9}(\S{1,200})")
 _NAME = re.compile(r"^metadata:.{0,2000}?\bname: {1,9}([^\n,}]{1,200})", re.MULTILINE | re.DOTALL)
 _YAML_KEY = re.compile(r"""( {0,8})["']?(\w[\w./-]{0,200})["']?:(?: |$)""")
 _HCL_START = re.compile(r"""(\w[\w-]{0,200}(?: {1,9}"[^"]{1,200}")?)( {1,9}"[^"]{1,200}")?""")
-_PATH_WORD = re.compile(r"[^\W_]{1,200}")
+_WORD = re.compile(r"[^\W_]{1,200}")
 _LEAST_SIMILARITY = 0.5
 _MOST_COMPARED = 200
 
@@ -102,15 +102,19 @@ def _only_in(files: dict[str, list[_Section]], other: dict[str, list[_Section]])
 
 
 def _is_similar(old: _Section, new: _Section) -> bool:
-    return old.kind == new.kind and _similarity(old.lines, new.lines) >= _LEAST_SIMILARITY
+    return old.kind == new.kind and _similarity(_words(old), _words(new)) >= _LEAST_SIMILARITY
+
+
+def _words(section: _Section) -> list[str]:
+    return [section.kind, *_WORD.findall("\n".join(section.lines))]
 
 
 def _likeliest_source(new: _Section, candidates: Sequence[_Section]) -> _Section:
     # The path comes first, because an edit may make a section equal to that of another chart or environment.
-    words = _PATH_WORD.findall(new.file)
+    words = _WORD.findall(new.file)
     return max(
         candidates,
-        key=lambda old: (_similarity(_PATH_WORD.findall(old.file), words), _similarity(old.lines, new.lines)),
+        key=lambda old: (_similarity(_WORD.findall(old.file), words), _similarity(old.lines, new.lines)),
     )
 
 

@@ -69,6 +69,14 @@ class RevertTrials:
         with_rollback = self._findings_like(finding, tuple(fields))
         return len(with_rollback) < len(without_rollback) or _is_worse(without_rollback[0], with_rollback[0])
 
+    def is_enough(self, fields: Sequence[ChangedField], of: Sequence[ChangedField], finding: ReportedFinding) -> bool:
+        """Return whether rolling back some fields is known to do as much for the finding as rolling back all."""
+        if not self._with_rollback_of(tuple(fields)) or not self._with_rollback_of(tuple(of)):
+            return False
+        left = self._findings_like(finding, tuple(fields))
+        least = self._findings_like(finding, tuple(of))
+        return len(left) <= len(least) and not (left and _is_worse(left[0], least[0]))
+
     def _affects_less(self, reverted: LinkedManifests, finding: ReportedFinding) -> bool:
         """Return whether the rollback spares a flow or write that the finding newly affects."""
         # Compare two trials, because a trial may lack the other systems and their flows.

@@ -32,6 +32,11 @@ class ChangedValue(Struct, frozen=True):
     source: ValueEdit | None = None
     """The edit in the file's tree of values, which has the full path."""
 
+    @property
+    def column(self) -> int:
+        """Return the column of the key, in the head unless it is removed, or 0 if that isn't known."""
+        return self.source.sides[-1].origin.place.column if self.source else 0
+
 
 class _Written(NamedTuple):
     """One side of an edit, on a changed line."""

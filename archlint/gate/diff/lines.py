@@ -7,6 +7,7 @@ from collections.abc import Container, Iterator, Sequence
 from difflib import SequenceMatcher
 from functools import cached_property
 from itertools import takewhile
+from typing import NamedTuple
 
 from archlint.common.phrases import common_prefix_length
 from archlint.files.boundary import reject_link_out
@@ -31,6 +32,18 @@ _PLACE = re.compile(r"[a-z/][a-z0-9/-]{0,62}")
 NUMBER_OR_BOOLEAN = re.compile(r"-?\d[\d.]{0,11}[A-Za-z%/]{0,4}|true|false")
 
 _SWITCH = re.compile(r"[A-Za-z]{1,40}=(?:true|false)")
+
+
+class Hunk(NamedTuple):
+    """The lines of a file's base, and those of its head that replace them."""
+
+    file: str
+    base: range
+    head: range
+
+    def has(self, file: str, line: int) -> bool:
+        """Return whether an edit at this head line is in the hunk. A deletion is placed next to where it was."""
+        return file == self.file and (line in self.head if self.head else 0 <= self.head.stop - line <= 1)
 
 
 class ChangedFile(ReadOnce):
@@ -104,6 +117,16 @@ class ChangedFile(ReadOnce):
         depth = _indentation(self.head[line - 1]) if line <= len(self.head) else 0
         inner = takewhile(lambda text: not text.strip() or _indentation(text) > depth, self.head[line:])
         return range(line, line + 1 + len(list(inner)))
+
+    @property
+    def revertible_hunks(self) -> Iterator[Hunk]:
+        """Yield the smallest blocks that can be reverted alone: single lines if they are edited in place."""
+        for base, head in self._hunks:
+            if len(base) != len(head):
+                yield Hunk(self.name, base, head)
+                continue
+            for old, new in zip(base, head, strict=True):
+                yield Hunk(self.name, range(old, old + 1), range(new, new + 1))
 
     @cached_property
     def _hunks(self) -> list[tuple[range, range]]:

@@ -45,8 +45,8 @@ def places(archlint, command, field, values=VALUES):
     [
         (MIGRATES, "migrations", ("templates/web.yaml", 15)),
         ("{{ .Values.start }}", "migrations", ("values.yaml", 2)),
-        ("java -Xmx{{ .Values.heap }} -Dthreads={{ .Values.threads }} -jar a.jar", "heap", ("values.yaml", 1)),
-        ("java -Xmx2g -Dthreads={{ .Values.threads }} -jar a.jar", "heap", ("templates/web.yaml", 15)),
+        ("java -Xmx{{ .Values.heap }} -Dthreads={{ .Values.threads }} -jar a.jar", "Xmx", ("values.yaml", 1)),
+        ("java -Xmx2g -Dthreads={{ .Values.threads }} -jar a.jar", "Xmx", ("templates/web.yaml", 15)),
     ],
 )
 def test_the_place_of_a_finding(archlint, command, field, place):

@@ -34,7 +34,7 @@ def report(archlint, tmp_path, monkeypatch):
         Path("archlint.yaml").write_text(MANIFEST.replace("REASON", reason).replace("UNTIL", until), encoding="utf-8")
         options = ("--baseline", "baseline.json") if has_baseline else ()
         if has_baseline:
-            archlint("check", "--write-baseline", "baseline.json")
+            assert archlint("baseline", "write", "--baseline", "baseline.json").code == 0
         return archlint("report", *options).out
 
     return page_of
