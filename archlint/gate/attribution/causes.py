@@ -254,6 +254,8 @@ class CauseFinder:
         value = candidates[0]
         if field is not None and field.either.is_whole and field.base is None and value.base is None:
             return added_section(edit.file, value)
+        if not named and candidates[1:] and value.column != column and is_in_new_object(edit.file, value):
+            return None  # an object on one line has many new keys
         details = self._edit_of_value(edit.file, value, finding)
         if field and field.base and self._is_rewritten_elsewhere(field, edit.file, details):
             return replace(details, kind="changed", before=safe_to_show(value.key, field.base.text))
@@ -345,14 +347,15 @@ class CauseFinder:
         else:
             edits = self._first_lines(self._without_bystanders(self._causes(finding), finding))
         places = [(edit.file, edit.line) for edit in edits] or [place]
-        is_edited = any(self._file(name).is_changed(line) for name, line in places)
-        if is_edited and not any(map(self._is_one_of_several_inputs, edits)):
+        if any(map(self._is_one_of_several_inputs, edits)) and (tested := self._tested_edits(finding, (), edits)):
+            return tested
+        if any(self._file(name).is_changed(line) for name, line in places):
             return tuple(edits)
-        # The value is computed, perhaps from an edit elsewhere.
+        # None of these lines changed, so the value is computed from an edit elsewhere.
         return self._guess_edits_from_lines(finding, edits) or tuple(edit for edit in edits if edit.before)
 
     def _is_one_of_several_inputs(self, edit: Edit) -> bool:
-        """Return whether the edit's field is read from a text that a template builds, and so only has its last value."""
+        """Return whether the edit's field is read from a text that a template builds. Its line is only one input."""
         draft = self._pair.head_draft
         values = (self.fields[route].head for route in self._routes_by_edit.get(edit, ()))
         origins = (draft.origin(value.path) for value in values if draft and value)
@@ -496,14 +499,25 @@ class CauseFinder:
         edits = self._guess_among(values, finding, derived)
         if edits and all(edit.file == finding.file for edit in edits):
             return edits
+        tested = self._tested_edits(finding, derived, edits)
+        if tested is not None:
+            return tested
+        # A whole file matches any name, so that is no evidence if there are others.
+        edited = [(name, value) for name, value in values if self._file(name).base and self._file(name).head]
+        return self._guess_among(edited, finding, derived) if len(self._changed) > 1 else edits
+
+    def _tested_edits(
+        self, finding: ReportedFinding, derived: Sequence[Edit], guessed: Sequence[Edit]
+    ) -> tuple[Edit, ...] | None:
+        """Return the edits of the hunks whose revert ends or eases the finding, or None if that isn't tested."""
         hunks = [hunk for name in self._changed for hunk in self._file(name).revertible_hunks]
         if not hunks or (len(hunks) == 1 and not self._has_edited_manifest):
-            return edits
-        hunks.sort(key=lambda hunk: not any(hunk.has(edit.file, edit.line) for edit in edits))
+            return None
+        hunks.sort(key=lambda hunk: not any(hunk.has(edit.file, edit.line) for edit in guessed))
         needed = self._file_trials().needed_reverts(finding, hunks, partial(texts_without, file=self._file))
-        if needed is None:  # a whole file matches any name, so that is no evidence
-            edited = [(name, value) for name, value in values if self._file(name).base and self._file(name).head]
-            return self._guess_among(edited, finding, derived)
+        if needed is None:
+            return None
+        values = self._changed_values
         by_hunk = ([(name, value) for name, value in values if hunk.has(name, value.line)] for hunk in needed)
         return tuple(edit for in_hunk in filter(None, by_hunk) for edit in self._edits_of(in_hunk, finding, derived))
 
