@@ -24,7 +24,7 @@ from archlint.manifest.text.credentials import HIDDEN, names_a_secret
 from archlint.manifest.text.tree import ABSENT, value_at
 lazy from archlint.gate.diff.changed_values import ChangedValue
 lazy from archlint.gate.diff.declared_values import with_other_key
-lazy from archlint.gate.diff.flags import Flag, FlagEdit
+lazy from archlint.gate.diff.flags import CommandFlag, FlagEdit
 lazy from archlint.gate.matching.systems import SystemPair
 lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
 lazy from archlint.production.value_edits import ValueEdit
@@ -107,7 +107,7 @@ def edit_of_flag(command: WrittenEdit, flag: FlagEdit, public: PublicValues) -> 
     )
 
 
-def _value_of_flag(flag: Flag | None, public: PublicValues) -> str:
+def _value_of_flag(flag: CommandFlag | None, public: PublicValues) -> str:
     """Return a flag's value, or "" if it has none or that may be a secret."""
     if flag is None or names_a_secret(flag.name):
         return ""

@@ -15,7 +15,7 @@ from archlint.gate.matching.finding_keys import key_of
 lazy from archlint.engine.findings.results import Report, ReportedFinding
 lazy from archlint.files.revision import Difference
 lazy from archlint.gate.context import GateContext
-lazy from archlint.gate.diff.lines import ChangedFile, Hunk
+lazy from archlint.gate.diff.lines import ChangedFile, FileHunk
 lazy from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 
 Texts = Mapping[str, str]
@@ -75,7 +75,7 @@ class FileTrials:
         return None if has_new_error or len(report.faults) > len(head.report.faults) else report
 
 
-def texts_without(hunks: Sequence[Hunk], file: Callable[[str], ChangedFile]) -> Texts:
+def texts_without(hunks: Sequence[FileHunk], file: Callable[[str], ChangedFile]) -> Texts:
     """Return the head's text of each file that has one of these hunks, with them reverted."""
     lines = {hunk.file: list(file(hunk.file).head) for hunk in hunks}
     for name, base, head in sorted(hunks, key=lambda hunk: hunk.head.start, reverse=True):

@@ -34,7 +34,7 @@ class Revert(NamedTuple):
     flag: FlagEdit | None = None
 
 
-class _Entry(NamedTuple):
+class _EntryOffsets(NamedTuple):
     """The offsets of a key with its value. A list's item has no key."""
 
     start: int
@@ -164,24 +164,24 @@ def _span_in(words: Sequence[re.Match[str]], flag: FlagEdit) -> tuple[int, int]:
     return words[flag.head.words[0]].start(), words[flag.head.words[-1]].end()
 
 
-def _entry_of(edit: ValueEdit, part: Part) -> _Entry:
+def _entry_of(edit: ValueEdit, part: Part) -> _EntryOffsets:
     """Return where one side of an edit is written."""
     value = part.value_origin
     is_read_by_line = edit.parent is None
     if not is_read_by_line and not _is_in_hcl(edit):
         is_under_key = part.origin.start < value.start
-        return _Entry(part.origin.start if is_under_key else value.start, value.start, value.end)
+        return _EntryOffsets(part.origin.start if is_under_key else value.start, value.start, value.end)
     # These parts only know where their key or their line starts.
     text = part.file.text
     start = part.origin.start
     if is_read_by_line and not edit.path:
-        return _Entry(start, start, value.end)
+        return _EntryOffsets(start, start, value.end)
     own_key = re.compile(rf"""["']?\b{re.escape(edit.names[-1])}{_AFTER_KEY}""") if is_read_by_line else None
     key = (own_key and own_key.search(text, start, value.end)) or _ANY_KEY.match(text, start)
     if key is None:
-        return _Entry(start, start, value.end)
+        return _EntryOffsets(start, start, value.end)
     is_in_brackets = any(bracket in text[text.rfind("\n", 0, key.start()) + 1 : key.start()] for bracket in "{[(")
-    return _Entry(key.start(), key.end(), _end_of_value(text, key.end(), ends_at_comma=is_in_brackets))
+    return _EntryOffsets(key.start(), key.end(), _end_of_value(text, key.end(), ends_at_comma=is_in_brackets))
 
 
 def _end_of_value(text: str, start: int, *, ends_at_comma: bool) -> int:

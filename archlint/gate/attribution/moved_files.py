@@ -27,7 +27,7 @@ _LEAST_SIMILARITY = 0.5
 _MOST_COMPARED = 200
 
 
-class _Section(NamedTuple):
+class _MovableSection(NamedTuple):
     """What moves as a whole: an object, a block, or a key of the first two levels. `start` is its first line."""
 
     file: str
@@ -78,9 +78,11 @@ def files_with_moves(names: Sequence[str], file: Callable[[str], ChangedFile]) -
     return files
 
 
-def _moved_sections(base: dict[str, list[_Section]], head: dict[str, list[_Section]]) -> dict[_Section, _Section]:
+def _moved_sections(
+    base: dict[str, list[_MovableSection]], head: dict[str, list[_MovableSection]]
+) -> dict[_MovableSection, _MovableSection]:
     """Return the base section for each head section that comes from another file."""
-    lost: dict[tuple[str, str, str], list[_Section]] = defaultdict(list)
+    lost: dict[tuple[str, str, str], list[_MovableSection]] = defaultdict(list)
     for section in _only_in(base, head):
         lost[section.identity].append(section)
     gained = list(_only_in(head, base))
@@ -94,22 +96,24 @@ def _moved_sections(base: dict[str, list[_Section]], head: dict[str, list[_Secti
     return moved
 
 
-def _only_in(files: dict[str, list[_Section]], other: dict[str, list[_Section]]) -> Iterator[_Section]:
+def _only_in(
+    files: dict[str, list[_MovableSection]], other: dict[str, list[_MovableSection]]
+) -> Iterator[_MovableSection]:
     """Yield the sections that their file lacks in the other revision."""
     for name, sections in files.items():
         identities = {section.identity for section in other[name]}
         yield from (section for section in sections if section.kind and section.identity not in identities)
 
 
-def _is_similar(old: _Section, new: _Section) -> bool:
+def _is_similar(old: _MovableSection, new: _MovableSection) -> bool:
     return old.kind == new.kind and _similarity(_words(old), _words(new)) >= _LEAST_SIMILARITY
 
 
-def _words(section: _Section) -> list[str]:
+def _words(section: _MovableSection) -> list[str]:
     return [section.kind, *_WORD.findall("\n".join(section.lines))]
 
 
-def _likeliest_source(new: _Section, candidates: Sequence[_Section]) -> _Section:
+def _likeliest_source(new: _MovableSection, candidates: Sequence[_MovableSection]) -> _MovableSection:
     # The path comes first, because an edit may make a section equal to that of another chart or environment.
     words = _WORD.findall(new.file)
     return max(
@@ -123,26 +127,30 @@ def _similarity(first: Sequence[str], second: Sequence[str]) -> float:
     return len({*first} & {*second}) / len({*first, *second})
 
 
-def _staying_sections(base: Sequence[_Section], head: Sequence[_Section]) -> dict[_Section, _Section]:
+def _staying_sections(
+    base: Sequence[_MovableSection], head: Sequence[_MovableSection]
+) -> dict[_MovableSection, _MovableSection]:
     """Return the base section for each head section that the same file had. Namesakes are paired in order."""
-    by_identity: dict[tuple[str, str, str], list[_Section]] = defaultdict(list)
+    by_identity: dict[tuple[str, str, str], list[_MovableSection]] = defaultdict(list)
     for section in base:
         by_identity[section.identity].append(section)
     return {new: by_identity[new.identity].pop(0) for new in head if by_identity[new.identity]}
 
 
 def _deleted_sections(
-    base: Sequence[Sequence[_Section]], sources: dict[_Section, _Section], head: dict[str, list[_Section]]
-) -> dict[_Section | str, list[_Section]]:
+    base: Sequence[Sequence[_MovableSection]],
+    sources: dict[_MovableSection, _MovableSection],
+    head: dict[str, list[_MovableSection]],
+) -> dict[_MovableSection | str, list[_MovableSection]]:
     """Return the deleted sections by the head section that they follow, or by the name of the file that they start."""
     successors = {old: new for new, old in reversed(sources.items())}
-    followers: dict[_Section | str, list[_Section]] = defaultdict(list)
+    followers: dict[_MovableSection | str, list[_MovableSection]] = defaultdict(list)
     for sections in filter(None, base):
         name = sections[0].file
         # What is deleted from a file that still exists is deleted there.
         kept = {old: successors[old] for old in sections if old in successors}
         anchors = {old: new for old, new in kept.items() if new.file == name or not head[name]}
-        anchor: _Section | str = next((new.file for new in anchors.values()), name)
+        anchor: _MovableSection | str = next((new.file for new in anchors.values()), name)
         for section in sections:
             anchor = anchors.get(section, anchor)
             if section not in kept:
@@ -152,10 +160,10 @@ def _deleted_sections(
 
 def _in_head_order(
     name: str,
-    head: Sequence[_Section],
-    sources: dict[_Section, _Section],
-    followers: dict[_Section | str, list[_Section]],
-) -> Iterator[tuple[_Section, bool]]:
+    head: Sequence[_MovableSection],
+    sources: dict[_MovableSection, _MovableSection],
+    followers: dict[_MovableSection | str, list[_MovableSection]],
+) -> Iterator[tuple[_MovableSection, bool]]:
     """Yield the sections of a file's rearranged base, each with whether it is from the base revision."""
     yield from ((deleted, True) for deleted in followers.get(name, ()))
     parents = {section.parent for section in head if section in sources}
@@ -167,24 +175,24 @@ def _in_head_order(
         yield from ((deleted, True) for deleted in followers.get(section, ()))
 
 
-def _sections(name: str, lines: Sequence[str]) -> list[_Section]:
+def _sections(name: str, lines: Sequence[str]) -> list[_MovableSection]:
     """Return the sections of a file, which together have all of its lines."""
     if not lines:
         return []
     if name.endswith(HCL_FILES):
         return _cut(name, lines, dict(_hcl_starts(lines)))
     if not name.endswith(_YAML_FILES):
-        return [_Section(name, 1, tuple(lines), os.path.splitext(name)[1] or "file", os.path.basename(name))]
+        return [_MovableSection(name, 1, tuple(lines), os.path.splitext(name)[1] or "file", os.path.basename(name))]
     if any(map(_KIND.match, lines)):
         return list(_documents(name, lines))
     return _cut(name, lines, dict(_yaml_starts(lines)))
 
 
-def _cut(name: str, lines: Sequence[str], starts: dict[int, tuple[str, ...]]) -> list[_Section]:
+def _cut(name: str, lines: Sequence[str], starts: dict[int, tuple[str, ...]]) -> list[_MovableSection]:
     """Return the sections that start at these indexes, each with its kind, name and parent."""
     labels = {0: ("",)} | starts
     bounds = pairwise((*labels, len(lines)))
-    return [_Section(name, start + 1, tuple(lines[start:end]), *labels[start]) for start, end in bounds]
+    return [_MovableSection(name, start + 1, tuple(lines[start:end]), *labels[start]) for start, end in bounds]
 
 
 def _hcl_starts(lines: Sequence[str]) -> Iterator[tuple[int, tuple[str, ...]]]:
@@ -211,7 +219,7 @@ def _yaml_starts(lines: Sequence[str]) -> Iterator[tuple[int, tuple[str, ...]]]:
             yield index, (match[2], "", parent)
 
 
-def _documents(name: str, lines: Sequence[str]) -> Iterator[_Section]:
+def _documents(name: str, lines: Sequence[str]) -> Iterator[_MovableSection]:
     """Yield each document with its separator, which the first one gets too, so that any may follow any other."""
     separated = lines if lines[0].startswith("---") else ["---", *lines]
     added = len(separated) - len(lines)
@@ -220,4 +228,4 @@ def _documents(name: str, lines: Sequence[str]) -> Iterator[_Section]:
         document = tuple(separated[start:end])
         kind = next((match[1] for match in map(_KIND.match, document) if match), "")
         named = _NAME.search("\n".join(document))
-        yield _Section(name, start + 1 - added, document, kind, named[1].strip() if named else "")
+        yield _MovableSection(name, start + 1 - added, document, kind, named[1].strip() if named else "")

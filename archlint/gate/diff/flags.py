@@ -12,7 +12,7 @@ _ALONE = re.compile(r"--[A-Za-z][\w.-]{0,80}|-[A-Za-z]")
 """A longer word with one dash may contain its value, as MySQL's `-pPASSWORD` does."""
 
 
-class Flag(NamedTuple):
+class CommandFlag(NamedTuple):
     """A flag with its value, or any other word, which has no name. `words` are its positions in the command."""
 
     name: str
@@ -23,8 +23,8 @@ class Flag(NamedTuple):
 class FlagEdit(NamedTuple):
     """A flag before and after a change. A removed one belongs after the head's word at the index `after_word`."""
 
-    base: Flag | None
-    head: Flag | None
+    base: CommandFlag | None
+    head: CommandFlag | None
     after_word: int = 0
 
     @property
@@ -50,7 +50,7 @@ def flag_edits(base: Sequence[str], head: Sequence[str]) -> list[FlagEdit]:
     return edits
 
 
-def _by_identity(words: Sequence[str]) -> dict[tuple[str, int], Flag]:
+def _by_identity(words: Sequence[str]) -> dict[tuple[str, int], CommandFlag]:
     repeats: Counter[str] = Counter()
     flags = {}
     for flag in _flags(words):
@@ -60,7 +60,7 @@ def _by_identity(words: Sequence[str]) -> dict[tuple[str, int], Flag]:
     return flags
 
 
-def _flags(words: Sequence[str]) -> Iterator[Flag]:
+def _flags(words: Sequence[str]) -> Iterator[CommandFlag]:
     index = 0
     while index < len(words):
         flag = _flag_at(words, index)
@@ -68,15 +68,15 @@ def _flags(words: Sequence[str]) -> Iterator[Flag]:
         index = flag.words.stop
 
 
-def _flag_at(words: Sequence[str], index: int) -> Flag:
+def _flag_at(words: Sequence[str], index: int) -> CommandFlag:
     word = words[index]
     if match := _WITH_VALUE.fullmatch(word):
-        return Flag(match[1] or match[3], match[2] or match[4], range(index, index + 1))
+        return CommandFlag(match[1] or match[3], match[2] or match[4], range(index, index + 1))
     if not _ALONE.fullmatch(word):
-        return Flag("", word, range(index, index + 1))
+        return CommandFlag("", word, range(index, index + 1))
     following = words[index + 1] if index + 1 < len(words) else "-"
     if following.startswith("-") and not following[1:2].isdigit():
-        return Flag(word, "", range(index, index + 1))
+        return CommandFlag(word, "", range(index, index + 1))
     if (setting := _WITH_VALUE.fullmatch(following)) and setting[1]:  # as in `-c fsync=off`
-        return Flag(f"{word} {setting[1]}", setting[2], range(index, index + 2))
-    return Flag(word, following, range(index, index + 2))
+        return CommandFlag(f"{word} {setting[1]}", setting[2], range(index, index + 2))
+    return CommandFlag(word, following, range(index, index + 2))

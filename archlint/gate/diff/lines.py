@@ -34,7 +34,7 @@ NUMBER_OR_BOOLEAN = re.compile(r"-?\d[\d.]{0,11}[A-Za-z%/]{0,4}|true|false")
 _SWITCH = re.compile(r"[A-Za-z]{1,40}=(?:true|false)")
 
 
-class Hunk(NamedTuple):
+class FileHunk(NamedTuple):
     """The lines of a file's base, and those of its head that replace them."""
 
     file: str
@@ -119,14 +119,14 @@ class ChangedFile(ReadOnce):
         return range(line, line + 1 + len(list(inner)))
 
     @property
-    def revertible_hunks(self) -> Iterator[Hunk]:
+    def revertible_hunks(self) -> Iterator[FileHunk]:
         """Yield the smallest blocks that can be reverted alone: single lines if they are edited in place."""
         for base, head in self._hunks:
             if len(base) != len(head):
-                yield Hunk(self.name, base, head)
+                yield FileHunk(self.name, base, head)
                 continue
             for old, new in zip(base, head, strict=True):
-                yield Hunk(self.name, range(old, old + 1), range(new, new + 1))
+                yield FileHunk(self.name, range(old, old + 1), range(new, new + 1))
 
     @cached_property
     def _hunks(self) -> list[tuple[range, range]]:

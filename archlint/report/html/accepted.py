@@ -16,6 +16,7 @@ from archlint.report.html.markup import Html, tag
 from archlint.report.html.words import format_date, icon, section, sentence, table, with_code
 
 FIRST = 3
+UNFOLDED = 20
 _MEANS = {"inline": "Ignore comment", "waiver": "Waiver", "baseline": "Baseline"}
 _Accepted = tuple[ReportedFinding, Suppressed]
 
@@ -66,9 +67,15 @@ def accepted_section(review: Review) -> Html | str:
     risks = accepted_risks(review)
     if not risks:
         return ""
-    rows = (_cells(finding, suppression, review) for finding, suppression in risks)
+    others = risks[UNFOLDED:]
+    more = tag("details", tag("summary", counted(len(others), "more risk")), _table(others, review)) if others else ""
     lead = "These findings are suppressed, but the risks remain."
-    return section("accepted", "Accepted risks", lead, table(("Risk", "Reason", "Accepted by"), rows, "ask"))
+    return section("accepted", "Accepted risks", lead, _table(risks[:UNFOLDED], review), more)
+
+
+def _table(risks: Sequence[_Accepted], review: Review) -> Html:
+    rows = (_cells(finding, suppression, review) for finding, suppression in risks)
+    return table(("Risk", "Reason", "Accepted by"), rows, "ask")
 
 
 def _cells(finding: ReportedFinding, suppression: Suppressed, review: Review) -> Iterator[Html]:
