@@ -55,7 +55,8 @@ def _ask(head: HeadFindings) -> dict[tuple[str, str], tuple[str, Question]]:
         pair = change.matching.pair(written.name)
         if pair.base is None or pair.head is None:
             continue
-        edits = production_edits(pair, change)
+        may_need_a_plan = _may_need_a_plan(head.report)
+        edits = production_edits(pair, change, may_need_a_plan=may_need_a_plan)
         if not edits:
             continue
         as_written = [edit.change for edit in change.edits.of(written)]
@@ -63,7 +64,7 @@ def _ask(head: HeadFindings) -> dict[tuple[str, str], tuple[str, Question]]:
         for question, edit in (
             *questions_on_keys(as_written, change.context.request.today),
             *answers.questions(head.report),
-            *(questions_on_outgrown_plans(pair, edits, change) if _may_need_a_plan(head.report) else ()),
+            *(questions_on_outgrown_plans(pair, edits, change) if may_need_a_plan else ()),
         ):
             edited_file, _ = change.edit_list.line_of(edit)
             asked.setdefault(question.fact, (edited_file, question))

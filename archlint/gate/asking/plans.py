@@ -40,7 +40,7 @@ def _exposures_in_base(pair: SystemPair, change: RevisionPair) -> dict[_Demand, 
     exposures: dict[_Demand, float] = {}
     for breach in breaches_of_some_plans(system.components.values() if system else (), analyses):
         demand = _demand(breach, pair.renamed(breach.subject.component.name))
-        exposures[demand] = max(breach.exposure, exposures.get(demand, 0))
+        exposures[demand] = max(_exposure(breach), exposures.get(demand, 0))
     return exposures
 
 
@@ -53,7 +53,12 @@ def _is_raised(breach: Breach, before: dict[_Demand, float]) -> bool:
     if any((name, technology, limit, larger) in before for larger in larger_plans):
         return False
     exposure = before.get((name, technology, limit, plan))
-    return exposure is None or has_worsened(breach.exposure, exposure)
+    return exposure is None or has_worsened(_exposure(breach), exposure)
+
+
+def _exposure(breach: Breach) -> float:
+    """Return how much of its limit a value uses, or the value itself if the limit is unpublished."""
+    return breach.measured.value if breach.bound.limit.is_set_by_account else breach.exposure
 
 
 def _demand(breach: Breach, name: str) -> _Demand:

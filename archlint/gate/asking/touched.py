@@ -16,10 +16,11 @@ lazy from archlint.gate.matching.systems import SystemPair
 lazy from archlint.gate.revision_pair import RevisionPair
 
 
-def production_edits(pair: SystemPair, change: RevisionPair) -> list[ChangedField]:
+def production_edits(pair: SystemPair, change: RevisionPair, *, may_need_a_plan: bool) -> list[ChangedField]:
     """Return a system's edits, except those that only document or reveal what production already had."""
     edits = change.causes(pair.name).fields.values()
-    if not any(map(may_raise_questions, edits)):
+    # Any edit may outgrow a plan, also that of a disk or the removal of a cache.
+    if not any(may_need_a_plan or may_raise_questions(edit) for edit in edits):
         return []
     documented = documented_risks_of(change)
     declared_routes = {value.route for value in documented.newly_declared_in(pair)} if documented else set()

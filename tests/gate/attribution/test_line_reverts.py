@@ -74,6 +74,13 @@ flows: {buy: {entry: web, peak: 20/s, slo: 99.9%}}
 services:
   web: {@}
 """
+API = "  api: {replicas: 3}\n"
+JAVA = 'args: [sh, -c, "java -Xmx{{ .Values.web.heap }} -Dwait={{ .Values.web.wait }}"]'
+JAVA_WEB = (
+    WEB.replace("COUNT", "3")
+    .replace("WAIT", "5")
+    .replace("ports: [{containerPort: 80}]", f"resources: {{limits: {{memory: 1Gi}}}}, {JAVA}")
+)
 
 
 class Key(NamedTuple):
@@ -146,6 +153,20 @@ CASES = {
     "manifest": Case(
         {"archlint.yaml": MANIFEST},
         (Key("replicas", "replicas: %", "3", "1"), Key("owner", "owner: %", "blue", "green")),
+    ),
+    "mapping in a manifest": Case(
+        {"archlint.yaml": MANIFEST.replace("@", "replicas: 3, calls: [{to: api, timeout: 1s, retries: {@}}]") + API},
+        (Key("jitter", "backoff: exponential, jitter: %", "full", "none"), Key("attempts", "attempts: %", "3", "2")),
+    ),
+    "condition on other lines": Case(
+        chart("web:\n  @\n", "{{ if .Values.web.redundant }}3{{ else }}1{{ end }}"),
+        (Key("redundant", "redundant: %", "true", "false"), WAIT),
+        "\n  ",
+    ),
+    "values in a templated command": Case(
+        chart("web:\n  count: 3\n  @\n") | {"chart/templates/web.yaml": JAVA_WEB},
+        (Key("heap", "heap: %", "512m", "2g"), WAIT),
+        "\n  ",
     ),
     "two fields of a manifest": Case(
         {"archlint.yaml": MANIFEST},
