@@ -134,8 +134,7 @@ class CauseFinder:
             edits = self._guess_edits_from_lines(finding, edits) or edits
         return self._in_words(edits, finding)
 
-    def _in_words(self, edits: Iterable[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
-        edits = list(edits)
+    def _in_words(self, edits: Sequence[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
         distinct = (edit for edit in edits if not self._only_lost_its_line(edit, edits))
         return tuple(self._with_causing_keys(edit, finding) for edit in self._described(distinct, finding))
 

@@ -45,9 +45,9 @@ class _EntryOffsets(NamedTuple):
 def reverts_on_line(values: Iterable[ChangedValue]) -> list[Revert]:
     """Return a revert for each of a line's edits that can be reverted inside that line."""
     reverts: dict[tuple[int, int, str], Revert] = {}
-    values = [value for value in values if value.key != HEADING and value.source is not None]
-    for value in values:
-        for revert in _reverts_of(value, values):
+    scalars = [value for value in values if value.key != HEADING and value.source is not None]
+    for value in scalars:
+        for revert in _reverts_of(value, scalars):
             reverts.setdefault((revert.start, revert.end, revert.text), revert)
     return list(reverts.values())
 

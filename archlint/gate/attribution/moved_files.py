@@ -190,7 +190,7 @@ def _sections(name: str, lines: Sequence[str]) -> list[_MovableSection]:
 
 def _cut(name: str, lines: Sequence[str], starts: dict[int, tuple[str, ...]]) -> list[_MovableSection]:
     """Return the sections that start at these indexes, each with its kind, name and parent."""
-    labels = {0: ("",)} | starts
+    labels: dict[int, tuple[str, ...]] = {0: ("",), **starts}
     bounds = pairwise((*labels, len(lines)))
     return [_MovableSection(name, start + 1, tuple(lines[start:end]), *labels[start]) for start, end in bounds]
 
