@@ -78,7 +78,7 @@ class FileTrials:
 def texts_without(hunks: Sequence[FileHunk], file: Callable[[str], ChangedFile]) -> Texts:
     """Return the head's text of each file that has one of these hunks, with them reverted."""
     lines = {hunk.file: list(file(hunk.file).head) for hunk in hunks}
-    for name, base, head in sorted(hunks, key=lambda hunk: hunk.head.start, reverse=True):
+    for name, base, head in sorted(hunks, key=lambda hunk: (hunk.head.start, hunk.base.start), reverse=True):
         lines[name][head.start - 1 : head.stop - 1] = file(name).base[base.start - 1 : base.stop - 1]
     return {name: "".join(f"{line}\n" for line in lines[name]) for name in lines}
 

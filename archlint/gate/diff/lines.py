@@ -74,9 +74,7 @@ class ChangedFile(ReadOnce):
 
     def _successors(self, base: range, head: Sequence[int]) -> Iterator[int]:
         """Yield for each base line of a hunk the head line with the same key, or else the one at its position."""
-        base_keys = [_KEY_END.split(self.base[line - 1], 1)[0] for line in base]
-        head_keys = [_KEY_END.split(self.head[line - 1], 1)[0] for line in head]
-        for _, start, end, head_start, head_end in SequenceMatcher(None, base_keys, head_keys).get_opcodes():
+        for _, start, end, head_start, head_end in self._key_matcher(base, head).get_opcodes():
             is_line_by_line = end - start == head_end - head_start
             first = head[min(head_start, len(head) - 1)]
             yield from head[head_start:head_end] if is_line_by_line else [first] * (end - start)
@@ -121,12 +119,22 @@ class ChangedFile(ReadOnce):
     @property
     def revertible_hunks(self) -> Iterator[FileHunk]:
         """Yield the smallest blocks that can be reverted alone: single lines if they are edited in place."""
-        for base, head in self._hunks:
+        for base, head in (block for hunk in self._hunks for block in self._blocks_by_key(*hunk)):
             if len(base) != len(head):
                 yield FileHunk(self.name, base, head)
                 continue
             for old, new in zip(base, head, strict=True):
                 yield FileHunk(self.name, range(old, old + 1), range(new, new + 1))
+
+    def _blocks_by_key(self, base: range, head: range) -> Iterator[tuple[range, range]]:
+        """Yield the parts of a hunk, so that lines which keep their key are apart from added and deleted ones."""
+        for _, start, end, head_start, head_end in self._key_matcher(base, head).get_opcodes():
+            yield base[start:end], head[head_start:head_end]
+
+    def _key_matcher(self, base: range, head: Sequence[int]) -> SequenceMatcher[str]:
+        base_keys = [_KEY_END.split(self.base[line - 1], 1)[0] for line in base]
+        head_keys = [_KEY_END.split(self.head[line - 1], 1)[0] for line in head]
+        return SequenceMatcher(None, base_keys, head_keys)
 
     @cached_property
     def _hunks(self) -> list[tuple[range, range]]:

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 import pytest
 
-from tests.support.gate.by_edit import blocks_in
+from tests.support.gate.by_edit import blocks_in, paste_comments
 from tests.support.gate.repository import commit, write
 
 pytestmark = [pytest.mark.tier("ci", one_in=4), pytest.mark.usefixtures("repository")]
@@ -196,6 +196,15 @@ def test_the_printed_revert_ends_the_finding_and_keeps_harmless_edits(archlint, 
     assert bool(printed) == (None not in (harmful.before, harmful.after)), block
     write(files_with(case, head | {harmful: printed[1] if printed else harmful.before}))
     assert archlint("gate", "HEAD").code == 0
+
+
+@pytest.mark.parametrize("name", ["tfvars", "command", "condition on other lines", "values in a templated command"])
+def test_the_printed_ignore_accepts_the_risk(archlint, name):
+    case = CASES[name]
+    commit(files_with(case, {key: key.before for key in case.keys[::-1]}))
+    write(files_with(case, {key: key.after for key in case.keys[::-1]}))
+    paste_comments(re.sub(r"(?m)^note:.*\n", "", archlint("gate", "HEAD", "--allow-new-ignores").out))
+    assert archlint("gate", "HEAD", "--allow-new-ignores").code == 0
 
 
 def test_keys_that_each_cause_the_finding_are_all_named(archlint):
