@@ -31,8 +31,8 @@ VALUES = "heap: 2g\nstart: python manage.py migrate && gunicorn site.wsgi\nthrea
 MIGRATES = "python manage.py migrate && gunicorn site.wsgi --threads {{ .Values.threads }}"
 
 
-def places(archlint, command, field, values=VALUES):
-    template = TEMPLATE.replace("COMMAND", command)
+def places(archlint, command, field, values=VALUES, template=TEMPLATE):
+    template = template.replace("COMMAND", command)
     chart = "apiVersion: v2\nname: site\nversion: 1.0.0\n"
     write({"Chart.yaml": chart, "templates/web.yaml": template, "values.yaml": values})
     report = json.loads(archlint("check", "--from", "auto", ".", "--objective", "99.9%", "--format", "json").out)
@@ -57,3 +57,10 @@ def test_the_place_of_a_finding(archlint, command, field, place):
 def test_an_ignore_at_a_value_of_the_line_still_applies(archlint):
     values = VALUES.replace("threads", "# archlint: ignore[OPS100] it takes a lock\nthreads")
     assert not places(archlint, MIGRATES, "migrations", values)
+
+
+def test_an_ignore_at_the_template_line_applies(archlint):
+    template = TEMPLATE.replace(
+        "          args", "          # archlint: ignore[OPS100] it takes a lock\n          args"
+    )
+    assert not places(archlint, MIGRATES, "migrations", template=template)
