@@ -67,6 +67,8 @@ class FileIgnores(Struct, frozen=True):
         origins = self.draft.finished.origins
         for path, origin in origins.items():
             yield from ((path[:2], place) for place in (origin, *origin.aliases))
+            if template := origin.composed_at:
+                yield from ((path[:2], place) for place in (template, *template.aliases))
         call_chains = self.draft.production.ways_through_calls()
         if not call_chains:
             return
