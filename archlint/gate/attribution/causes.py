@@ -17,6 +17,7 @@ from archlint.gate.attribution.edit_words import (
     PublicValues,
     added_section,
     edit_of_field,
+    edit_of_flag,
     edit_of_key,
     is_in_new_object,
 )
@@ -25,6 +26,8 @@ from archlint.gate.diff.fields import SETTINGS, ChangedField, line_of_deletion, 
 from archlint.gate.diff.line_values import HEADING, assignments_on
 from archlint.gate.diff.lines import ChangedFile, safe_to_show
 from archlint.manifest.text.credentials import names_a_secret
+lazy from archlint.gate.attribution.file_trials import FileTrials, texts_without
+lazy from archlint.gate.attribution.line_reverts import Revert, reverted_text, reverts_on_line
 lazy from archlint.gate.attribution.revealed_values import RevealedValues
 lazy from archlint.gate.attribution.reverting import RevertTrials
 lazy from archlint.gate.matching.systems import SystemPair
@@ -47,7 +50,9 @@ class CauseFinder:
         file: Callable[[str], ChangedFile],
         changed: Sequence[str],
         reverting: RevertTrials,
+        file_trials: Callable[[], FileTrials],
     ) -> None:
+        self._file_trials = file_trials
         self._pair = pair
         self._diff = diff
         self._file = file
@@ -110,7 +115,7 @@ class CauseFinder:
 
     def to_show(self, finding: ReportedFinding, *, is_of_change: bool) -> tuple[Edit, ...]:
         """Return the edits to show as a finding's causes. Show none rather than one that may be unrelated."""
-        return self._described(self._likeliest_edits(finding, is_of_change=is_of_change), finding)
+        return self._in_words(self._likeliest_edits(finding, is_of_change=is_of_change), finding)
 
     def proven_causes(self, finding: ReportedFinding) -> tuple[Edit, ...]:
         """Return the displayable edits whose rollback removes or eases the finding, which may be in another system."""
@@ -127,7 +132,55 @@ class CauseFinder:
         edits = tuple(self._first_lines(causes))
         if edits and not any(self._file(edit.file).is_changed(edit.line) for edit in edits):
             edits = self._guess_edits_from_lines(finding, edits) or edits
-        return self._described(edits, finding)
+        return self._in_words(edits, finding)
+
+    def _in_words(self, edits: Sequence[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
+        distinct = (edit for edit in edits if not self._only_lost_its_line(edit, edits))
+        return tuple(self._with_causing_keys(edit, finding) for edit in self._described(distinct, finding))
+
+    def _only_lost_its_line(self, edit: Edit, edits: Iterable[Edit]) -> bool:
+        """Return whether an edit's key moved to the line of another edit, as when a flow mapping is spread out."""
+        if edit.file not in self._changed:
+            return False
+        file = self._file(edit.file)
+        values = values_by_line(file)
+        others = (other.line for other in edits if other.file == edit.file and other.line in values)
+        return edit.line not in values and any(file.share_hunk(edit.line, line) for line in others)
+
+    def _with_causing_keys(self, edit: Edit, finding: ReportedFinding) -> Edit:
+        """If a line of a deployment file has several edits, return those whose revert ends the finding, or else all."""
+        if edit.file not in self._changed or finding.is_removed or self._pair.is_added(finding.component):
+            return edit
+        file = self._file(edit.file)
+        values = values_by_line(file).get(edit.line, [])
+        # Reverting a key of a new object may only make that invalid.
+        values = [value for value in values if not is_in_new_object(edit.file, value)]
+        reverts = reverts_on_line(values) if _may_have_several_edits(values, file, edit.line) else []
+        if len(reverts) < 2:
+            return edit
+        # If one of several reverts is enough, name the key that sets the finding's field.
+        column = _column_on(edit, finding)
+        reverts.sort(key=lambda revert: (revert.value.column != column, revert.value.key != edit.name))
+        needed = self._file_trials().needed_reverts(
+            finding, reverts, lambda chosen: {file.name: reverted_text(file, chosen)}
+        )
+        if needed == []:
+            return edit  # it is about something else, such as a removed line below
+        edits = (self._edit_of_revert(file.name, revert, finding) for revert in needed or reverts)
+        first, *others = {edit.written.subject: edit for edit in edits}.values()
+        return replace(first, same_line=tuple(others))
+
+    def _edit_of_revert(self, file: str, revert: Revert, finding: ReportedFinding) -> Edit:
+        value = revert.value
+        edit = self._describe_change(file, value, _printed_by(finding))
+        details = self._edit_of_value(file, value, finding)
+        flag = revert.flag
+        is_in_text = flag is not None and flag.name != value.key and not value.is_secret
+        if flag and is_in_text and (of_flag := edit_of_flag(details, flag, self._public)):
+            details = of_flag
+            placeholder = DIFFERENT if flag.head else THERE
+            edit = Edit(file, value.line, flag.name, (details.before or placeholder) if flag.base else "")
+        return replace(edit, full_name=details.full_key, details=details)
 
     def _described(self, edits: Iterable[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
         """Return the edits as reports name them: by the key that they replace, if any, and with their full path."""
@@ -144,7 +197,7 @@ class CauseFinder:
         edits = []
         for edit in self._one_per_line(causes)[:_MAX_SHOWN]:
             on_line = (other for other in causes if (other.file, other.line) == (edit.file, edit.line))
-            # One key of a deployment file may set several fields.
+            # One key of a deployment file may set several fields, so `_with_causing_keys` finds those.
             others = () if edit.file in self._changed else tuple(other for other in on_line if other != edit)
             edits.append(replace(edit, same_line=others))
         return edits
@@ -163,7 +216,17 @@ class CauseFinder:
         named = self._with_full_name(edit, finding)
         if field is None:
             return named
-        return replace(named, details=edit_of_field(edit.file, edit.line, field, list(self.fields.values())))
+        has_harmless = partial(self._has_harmless, field, finding)
+        details = edit_of_field(edit.file, edit.line, field, list(self.fields.values()), has_harmless)
+        return replace(named, details=details)
+
+    def _has_harmless(self, field: ChangedField, finding: ReportedFinding, related: Sequence[ChangedField]) -> bool:
+        """Return whether the finding follows from `field`, and not from all of the related fields."""
+        is_cause = partial(self.reverting.is_cause, finding=finding)
+        if is_cause([field]) is None:  # as for a finding on the edit itself
+            return route_steps(finding.path) == field.route
+        causes = [other for other in related if is_cause([other]) is not False]
+        return field in causes and len(causes) < len(related) and self.reverting.is_enough(causes, related, finding)
 
     def _nearest_field(self, edit: Edit, finding: ReportedFinding) -> ChangedField | None:
         """Return the field nearest to the finding that the edit changes, or else that its line in a manifest does."""
@@ -181,19 +244,37 @@ class CauseFinder:
         values = values_by_line(self._file(edit.file)).get(edit.line, [])
         named = [value for value in values if self._describe_change(edit.file, value, printed).name == edit.name]
         # An edit that is named after its field may be any key on the line. One that has an old value fits best.
-        candidates = named or sorted(values if field else (), key=lambda value: (value.key == HEADING, not value.base))
+        column = _column_on(edit, finding)
+        candidates = named or sorted(
+            values if field else (), key=lambda value: (value.key == HEADING, not value.base, value.column != column)
+        )
         if not candidates:
             return None
         value = candidates[0]
         if field is not None and field.either.is_whole and field.base is None and value.base is None:
             return added_section(edit.file, value)
-        printed |= self._changed_texts
+        if not named and candidates[1:] and value.column != column and is_in_new_object(edit.file, value):
+            return None  # an object on one line has many new keys
+        details = self._edit_of_value(edit.file, value, finding)
+        if field and field.base and self._is_rewritten_elsewhere(field, edit.file, details):
+            return replace(details, kind="changed", before=safe_to_show(value.key, field.base.text))
+        return details
+
+    def _is_rewritten_elsewhere(self, field: ChangedField, file: str, key: WrittenEdit) -> bool:
+        """Return whether a new key has the field's value, and the old one is deleted from another file."""
+        if key.kind != "added" or field.head is None or key.after != field.head.text:
+            return False
+        deletion = line_of_deletion(field, self._file)
+        return deletion is not None and deletion[0] != file
+
+    def _edit_of_value(self, file: str, value: ChangedValue, finding: ReportedFinding) -> WrittenEdit:
+        printed = _printed_by(finding) | self._changed_texts
         before = self._public.before(value, printed)
-        details = edit_of_key(edit.file, value, before, self._public.after(value, printed), self._pair.head)
+        details = edit_of_key(file, value, before, self._public.after(value, printed), self._pair.head)
         has_old_component = bool(finding.component) and not self._pair.is_added(finding.component)
         return replace(
             details,
-            is_override=details.kind == "added" and has_old_component and not is_in_new_object(edit.file, value),
+            is_override=details.kind == "added" and has_old_component and not is_in_new_object(file, value),
         )
 
     @cached_property
@@ -263,12 +344,30 @@ class CauseFinder:
         if is_of_change:
             edits = list(self._edits_on_lines([place], _printed_by(finding)))[:1]
         else:
-            edits = self._first_lines(self._causes(finding))
+            edits = self._first_lines(self._without_bystanders(self._causes(finding), finding))
         places = [(edit.file, edit.line) for edit in edits] or [place]
+        if any(map(self._is_one_of_several_inputs, edits)) and (tested := self._tested_edits(finding, (), edits)):
+            return tested
         if any(self._file(name).is_changed(line) for name, line in places):
             return tuple(edits)
         # None of these lines changed, so the value is computed from an edit elsewhere.
         return self._guess_edits_from_lines(finding, edits) or tuple(edit for edit in edits if edit.before)
+
+    def _is_one_of_several_inputs(self, edit: Edit) -> bool:
+        """Return whether the edit's field is read from a text that a template builds. Its line is only one input."""
+        draft = self._pair.head_draft
+        values = (self.fields[route].head for route in self._routes_by_edit.get(edit, ()))
+        origins = (draft.origin(value.path) for value in values if draft and value)
+        return any(origin is not None and origin.composed_at is not None for origin in origins)
+
+    def _without_bystanders(self, causes: list[Edit], finding: ReportedFinding) -> list[Edit]:
+        """If none of the edits near a finding ends it alone, return those that do so together."""
+        if len(causes) < 2 or finding.address is not None or self._pair.is_added(finding.component):
+            return causes
+        are_only_near = all(
+            edit in self._routes_by_edit and self._are_cause([edit], finding) is False for edit in causes
+        )
+        return (self._joint_causes(finding) if are_only_near else []) or causes
 
     def suspects(self, finding: ReportedFinding) -> list[Edit]:
         """Return the finding's causes, or else all edits of its component, or else its line.
@@ -393,11 +492,52 @@ class CauseFinder:
 
         `derived` are edits of computed values, whose own lines are unchanged. Try in this order: a line that had one of
         their old values, a line with a name from the finding, the only changed line in the finding's block, and the
-        only changed line at all.
+        only changed line at all. If that gives no line of the finding's file, test which lines matter.
         """
+        values = self._changed_values
+        edits = self._guess_among(values, finding, derived)
+        if edits and all(edit.file == finding.file for edit in edits):
+            return edits
+        tested = self._tested_edits(finding, derived, edits)
+        if tested is not None:
+            return tested
+        # A whole file matches any name, so that is no evidence if there are others.
+        edited = [(name, value) for name, value in values if self._file(name).base and self._file(name).head]
+        return self._guess_among(edited, finding, derived) if len(self._changed) > 1 else edits
+
+    def _tested_edits(
+        self, finding: ReportedFinding, derived: Sequence[Edit], guessed: Sequence[Edit]
+    ) -> tuple[Edit, ...] | None:
+        """Return the edits of the hunks whose revert ends or eases the finding, or None if that isn't tested."""
+        hunks = [hunk for name in self._changed for hunk in self._file(name).revertible_hunks]
+        if not hunks or (len(hunks) == 1 and not self._has_edited_manifest):
+            return None
+        hunks.sort(key=lambda hunk: not any(hunk.has(edit.file, edit.line) for edit in guessed))
+        needed = self._file_trials().needed_reverts(finding, hunks, partial(texts_without, file=self._file))
+        if needed is None:
+            return None
+        values = self._changed_values
+        by_hunk = ([(name, value) for name, value in values if hunk.has(name, value.line)] for hunk in needed)
+        return tuple(edit for in_hunk in filter(None, by_hunk) for edit in self._edits_of(in_hunk, finding, derived))
+
+    def _edits_of(
+        self, in_hunk: Sequence[tuple[str, ChangedValue]], finding: ReportedFinding, derived: Sequence[Edit]
+    ) -> tuple[Edit, ...]:
+        """Return the edits that stand for a hunk which is known to cause the finding."""
+        first = self._edit_for_value(*in_hunk[0], _printed_by(finding))
+        return self._guess_among(in_hunk, finding, derived) or (first,)
+
+    @property
+    def _has_edited_manifest(self) -> bool:
+        head = self._pair.head
+        manifest = self._file(head.manifest.name) if head and head.is_written else None
+        return manifest is not None and manifest.base != manifest.head
+
+    def _guess_among(
+        self, values: Sequence[tuple[str, ChangedValue]], finding: ReportedFinding, derived: Sequence[Edit]
+    ) -> tuple[Edit, ...]:
         base_values = {edit.before for edit in derived}
         names = _names_in(finding)
-        values = self._changed_values
         block = () if finding.is_removed or derived else self._file(finding.file).block_at(finding.place.line)
         had_value = ((file, value) for file, value in values if value.base and value.base in base_values)
         had_name = ((file, value) for file, value in values if value.base in names)
@@ -484,7 +624,7 @@ class CauseFinder:
         place = field.base.snapshot.line_of(field.base.path) if field.base else None
         if not place:
             return {}
-        name, line = place
+        name, line = self._file(place[0]).place_of_base_line(place[1])
         file = self._file(name)
         return {} if line in file.base_secrets else assignments_on(file.base, line)
 
@@ -513,6 +653,20 @@ class CauseFinder:
         """Return whether a deployment file loses the whole mapping or block with this name at the line."""
         removal = ChangedValue(line, key=HEADING, base=heading, head=None)
         return file in self._changed and removal in values_by_line(self._file(file)).get(line, ())
+
+
+def _column_on(edit: Edit, finding: ReportedFinding) -> int | None:
+    return finding.place.column if (finding.file, finding.place.line) == (edit.file, edit.line) else None
+
+
+def _may_have_several_edits(values: Sequence[ChangedValue], file: ChangedFile, line: int) -> bool:
+    """Return whether a line has brackets and several changed values, or a changed text with flags or parameters."""
+    if line not in file.replaced:
+        return False
+    scalars = [value for value in values if value.key != HEADING]
+    has_brackets = any(bracket in file.head[line - 1] for bracket in "{[")
+    texts = (f"{value.base} {value.head}" for value in scalars if value.base and value.head)
+    return (has_brackets and len(scalars) > 1) or any("=" in text or " -" in text for text in texts)
 
 
 def _removal(finding: ReportedFinding, line: int) -> Edit:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Sequence
+import re
+from collections.abc import Callable, Container, Sequence
 from functools import cached_property
 
 from msgspec.structs import replace
@@ -19,14 +20,18 @@ from archlint.gate.diff.secrets import open_values
 from archlint.gate.snapshots.rewriting import NEW_ITEM, FieldLocation
 from archlint.gate.snapshots.values import FieldValue, field_at
 from archlint.manifest.field_paths import format_route
-from archlint.manifest.text.credentials import HIDDEN
+from archlint.manifest.text.credentials import HIDDEN, names_a_secret
 from archlint.manifest.text.tree import ABSENT, value_at
 lazy from archlint.gate.diff.changed_values import ChangedValue
+lazy from archlint.gate.diff.declared_values import with_other_key
+lazy from archlint.gate.diff.flags import CommandFlag, FlagEdit
 lazy from archlint.gate.matching.systems import SystemPair
 lazy from archlint.gate.snapshots.system_snapshot import SystemSnapshot
 lazy from archlint.production.value_edits import ValueEdit
 
 _FLAGS = ("true", "false")
+_SWITCHES = (*_FLAGS, "yes", "no", "on", "off")
+_WORD = re.compile(r"(?:(?<=-Xm[nsx])|(?<![\w.]))(?!Xm[nsx])[\w.]{1,200}")
 _BLOCKS_WITH_TYPE = ("resource", "data")
 
 
@@ -52,6 +57,10 @@ class PublicValues:
             return ""
         text = safe_to_show(value.key, value.head, printed)
         return text if text in printed or text in _FLAGS or text in self._in_head else ""
+
+    def has_word(self, word: str) -> bool:
+        """Return whether a word is part of a value that is no secret, such as of a deployed command line."""
+        return any(word in _WORD.findall(text) for text in (*self._in_base, *self._in_head) if word in text)
 
     @cached_property
     def _in_base(self) -> set[str]:
@@ -82,6 +91,28 @@ def edit_of_key(file: str, value: ChangedValue, before: str, after: str, head: S
     if not edit.subject:
         return WrittenEdit(file, value.line, "changed", owner="a secret" if value.is_secret else "the line")
     return replace(edit, before=before) if section is value.source else edit
+
+
+def edit_of_flag(command: WrittenEdit, flag: FlagEdit, public: PublicValues) -> WrittenEdit | None:
+    """Return the edit of one flag of a command line, or None if the flag has no name that may be shown."""
+    if not command.key or not (flag.name.startswith("-") or (flag.name and public.has_word(flag.name))):
+        return None
+    return replace(
+        command,
+        kind=_kind(flag.base, flag.head),
+        key=f"{command.key} {flag.name}",
+        before=_value_of_flag(flag.base, public),
+        after=_value_of_flag(flag.head, public),
+        is_override=flag.base is None,
+    )
+
+
+def _value_of_flag(flag: CommandFlag | None, public: PublicValues) -> str:
+    """Return a flag's value, or "" if it has none or that may be a secret."""
+    if flag is None or names_a_secret(flag.name):
+        return ""
+    is_safe = flag.value in _SWITCHES or (safe_to_show(flag.name, flag.value) and public.has_word(flag.value))
+    return flag.value if is_safe else ""
 
 
 def _is_patch(section: ValueEdit, value: ValueEdit, head: SystemSnapshot | None) -> bool:
@@ -137,8 +168,17 @@ def _outermost_section(value: ValueEdit, file: str) -> ValueEdit:
     return sections[-1] if sections else value
 
 
-def edit_of_field(file: str, line: int, field: ChangedField, changes: Sequence[ChangedField]) -> WrittenEdit:
-    """Return the edit of a manifest's field, or of a whole element. `changes` are all single values that differ."""
+def edit_of_field(
+    file: str,
+    line: int,
+    field: ChangedField,
+    changes: Sequence[ChangedField],
+    has_harmless: Callable[[Sequence[ChangedField]], bool],
+) -> WrittenEdit:
+    """Return the edit of a manifest's field, or of a whole element. `changes` are all single values that differ.
+
+    `has_harmless` tells whether some of the values that change with the field have no part in the finding.
+    """
     value = field.either
     owner = owner_of(value.path)
     label = label_of(owner, value.snapshot, is_quoted=True)
@@ -149,8 +189,10 @@ def edit_of_field(file: str, line: int, field: ChangedField, changes: Sequence[C
     depth = len(field.route) - len(owner.keys) + 1
     related = [other for other in changes if other.route[:depth] == field.route[:depth]]
     edited = _outer_field(field, depth) or field
-    if len(related) == 1 and _is_written_as_mapping(edited.base) and _is_written_as_mapping(edited.head):
+    has_keys = _is_written_as_mapping(edited.base) and _is_written_as_mapping(edited.head)
+    if has_keys and (len(related) == 1 or (not any(map(with_other_key, related)) and has_harmless(related))):
         edited = field
+        related = [field]
     value = edited.either
     path = _route_of(value)
     written_path = value.snapshot.written_path(value.path)

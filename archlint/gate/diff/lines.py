@@ -7,6 +7,7 @@ from collections.abc import Container, Iterator, Sequence
 from difflib import SequenceMatcher
 from functools import cached_property
 from itertools import takewhile
+from typing import NamedTuple
 
 from archlint.common.phrases import common_prefix_length
 from archlint.files.boundary import reject_link_out
@@ -31,6 +32,18 @@ _PLACE = re.compile(r"[a-z/][a-z0-9/-]{0,62}")
 NUMBER_OR_BOOLEAN = re.compile(r"-?\d[\d.]{0,11}[A-Za-z%/]{0,4}|true|false")
 
 _SWITCH = re.compile(r"[A-Za-z]{1,40}=(?:true|false)")
+
+
+class FileHunk(NamedTuple):
+    """The lines of a file's base, and those of its head that replace them."""
+
+    file: str
+    base: range
+    head: range
+
+    def has(self, file: str, line: int) -> bool:
+        """Return whether an edit at this head line is in the hunk. A deletion is placed next to where it was."""
+        return file == self.file and (line in self.head if self.head else 0 <= self.head.stop - line <= 1)
 
 
 class ChangedFile(ReadOnce):
@@ -61,9 +74,7 @@ class ChangedFile(ReadOnce):
 
     def _successors(self, base: range, head: Sequence[int]) -> Iterator[int]:
         """Yield for each base line of a hunk the head line with the same key, or else the one at its position."""
-        base_keys = [_KEY_END.split(self.base[line - 1], 1)[0] for line in base]
-        head_keys = [_KEY_END.split(self.head[line - 1], 1)[0] for line in head]
-        for _, start, end, head_start, head_end in SequenceMatcher(None, base_keys, head_keys).get_opcodes():
+        for _, start, end, head_start, head_end in self._key_matcher(base, head).get_opcodes():
             is_line_by_line = end - start == head_end - head_start
             first = head[min(head_start, len(head) - 1)]
             yield from head[head_start:head_end] if is_line_by_line else [first] * (end - start)
@@ -77,6 +88,10 @@ class ChangedFile(ReadOnce):
     def head_secrets(self) -> set[int]:
         """Return the numbers of the head lines that are inside a secret."""
         return secret_lines(self.head)
+
+    def place_of_base_line(self, line: int) -> tuple[str, int]:
+        """Return the file whose `base` has this line of the base revision, and the line's number there."""
+        return self.name, line
 
     def is_changed(self, line: int) -> bool:
         """Return whether the change writes this line of the head file, or deletes lines there."""
@@ -100,6 +115,26 @@ class ChangedFile(ReadOnce):
         depth = _indentation(self.head[line - 1]) if line <= len(self.head) else 0
         inner = takewhile(lambda text: not text.strip() or _indentation(text) > depth, self.head[line:])
         return range(line, line + 1 + len(list(inner)))
+
+    @property
+    def revertible_hunks(self) -> Iterator[FileHunk]:
+        """Yield the smallest blocks that can be reverted alone: single lines if they are edited in place."""
+        for base, head in (block for hunk in self._hunks for block in self._blocks_by_key(*hunk)):
+            if len(base) != len(head):
+                yield FileHunk(self.name, base, head)
+                continue
+            for old, new in zip(base, head, strict=True):
+                yield FileHunk(self.name, range(old, old + 1), range(new, new + 1))
+
+    def _blocks_by_key(self, base: range, head: range) -> Iterator[tuple[range, range]]:
+        """Yield the parts of a hunk, so that lines which keep their key are apart from added and deleted ones."""
+        for _, start, end, head_start, head_end in self._key_matcher(base, head).get_opcodes():
+            yield base[start:end], head[head_start:head_end]
+
+    def _key_matcher(self, base: range, head: Sequence[int]) -> SequenceMatcher[str]:
+        base_keys = [_KEY_END.split(self.base[line - 1], 1)[0] for line in base]
+        head_keys = [_KEY_END.split(self.head[line - 1], 1)[0] for line in head]
+        return SequenceMatcher(None, base_keys, head_keys)
 
     @cached_property
     def _hunks(self) -> list[tuple[range, range]]:
