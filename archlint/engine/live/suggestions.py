@@ -119,7 +119,7 @@ class _Suggester:
         self._resembling = {path: self._with_similar_name(orphan) for path, orphan in self._orphans.items()}
 
     def _candidate(self, name: str, section: str, fields: Mapping[str, Any]) -> _Candidate:
-        technology = fields.get("technology") or self._catalogue.resolve(name)
+        technology = fields.get("technology") or self._catalogue.resolve(name) or ""
         is_known = technology and self._catalogue.resolve(technology)
         lineage = self._catalogue.running(technology, fields.get("mode")).lineage if is_known else ()
         return _Candidate(name, section, _words(name), lineage)

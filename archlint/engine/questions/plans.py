@@ -76,9 +76,15 @@ def _usual_plan(breach: Breach) -> str:
     """Return the example answer: a plan that fits the value, or else the next one up from the exceeded plan."""
     if breach.larger_plan is not None:
         return str(breach.larger_plan.condition.tier)
-    names = breach.subject.technology.plans.names
+    technology = breach.subject.technology
+    names = technology.plans.names
     too_small = str(breach.bound.limit.condition.tier)
-    return names[names.index(too_small) + 1] if too_small in names[:-1] else too_small
+    if too_small in names[:-1]:
+        return names[names.index(too_small) + 1]
+    # Without a list of plans, take a tier that doesn't have this limit.
+    limited = {limit.condition.tier for limit in technology.limits_named(breach.bound.limit.id)}
+    tiers = (limit.condition.tier for limit in technology.limits if not names)
+    return next((tier for tier in tiers if tier and tier not in limited), too_small)
 
 
 def _stake(breach: Breach) -> str:

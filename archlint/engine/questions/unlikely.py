@@ -52,7 +52,7 @@ def is_typical_at(element: Element, answer: OrdinaryAnswer) -> bool:
     if answer.variant == "sentinel":
         return stated(element.spec, "failover.automatic") is True
     if answer.field == "rpo.corruption":
-        return element.spec.rpo is None and (present(stated(element.spec, "backup.every")) or 0) > DAY
+        return stated(element.spec, "rpo") is None and (present(stated(element.spec, "backup.every")) or 0) > DAY
     if answer.field == "failover.time" and answer.raised_by == "some":
         return stated(element.spec, "failover.automatic") is False  # only a manual failover typically takes long
     if answer.field == "duplicates" and answer.is_paired and isinstance(element, External):
