@@ -1,9 +1,12 @@
-"""Advises timeouts that fit each other: long enough for the target's latency, short enough for the callers."""
+"""Advises timeouts that fit each other: long enough for the target's latency, short enough for the callers.
+
+Each timeout gets one value, whichever finding asks: `timeout_for` gives a shorter or first one, and `raised` a longer.
+"""
 
 from __future__ import annotations
 
 import math
-from collections import deque
+from collections import defaultdict, deque
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 
 from msgspec import Struct
@@ -11,9 +14,10 @@ from msgspec import Struct
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_durations, round_up
 from archlint.analysis.memo import once
-from archlint.analysis.requests.kinds import first_with_same_causes, in_sequence, may_cause
+from archlint.analysis.requests.kinds import calls_to_same_targets, first_with_same_causes, in_sequence, may_cause
 from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.analysis.technology import MODEL_TIMEOUT, asks_a_model, may_have_limits
+from archlint.analysis.timing.proxies import default_wait
 from archlint.analysis.timing.retry_policy import (
     has_deadline,
     longest_try,
@@ -24,14 +28,18 @@ from archlint.analysis.timing.retry_policy import (
 )
 from archlint.analysis.timing.slow_targets import Work, rounds, tries_of_slow
 from archlint.checks.fixes.alternatives import listed_changes, with_edits_of
+from archlint.common.phrases import listed, listed_names
 from archlint.fix import joined
 from archlint.plugin import Call, Caller, Component, Fix, Known, Remedy, edit, stated
-from archlint.system.implied_calls import ways_in
+from archlint.system.implied_calls import is_way_in, ways_in
 from archlint.system.naming import name_targets
+lazy from archlint.analysis.limits.stated_limits import Bound
 
 EXECUTION = "execution_time"
 UPSTREAM = "upstream_wait"
 """The measures of how long a function may run, and of how long a gateway waits."""
+_ENFORCED_KINDS = ("hard", "quota", "default")
+"""The kinds of limit that cut requests off. A recommended one doesn't."""
 
 _USUAL_TIMEOUT = 0.25
 """The shortest timeout to advise for a target with no declared latency, in seconds."""
@@ -109,6 +117,22 @@ class TimeoutAdvice:
         self._needed: dict[tuple[Call, int], float] = {}
         self._totals: dict[tuple[tuple[Call, ...], int], float] = {}
         self._times_left: dict[Hashable, float] = {}
+        self._service_plans: dict[tuple[Caller, int], dict[Hashable, float]] = {}
+        self._wanted: dict[tuple[Call, int], float] = {}
+        self._ample: dict[tuple[Call, int], float] = {}
+
+    def timeout_for(self, call: Call, otherwise: float) -> float:
+        """Return the one timeout that fits all requests which make the call, or `otherwise` if none needs a change."""
+        return self._service_plan(call.caller, _MOST_LAYERS).get(call.path, otherwise)
+
+    @once
+    def raised(self, waiter: Call | Component, at_least_seconds: float) -> float:
+        """Return the one longer timeout that covers all the work behind a call, a service or a network."""
+        if isinstance(waiter, Call):
+            return max(at_least_seconds, self._ample_timeout(waiter, _MOST_LAYERS))
+        if isinstance(waiter, Caller):
+            return max(at_least_seconds, self._ample_for_work(self._analyses.slow_work.of(waiter), _MOST_LAYERS))
+        return max([at_least_seconds, *(self._ample_timeout(call, _MOST_LAYERS) for call in _calls_through(waiter))])
 
     def shortest(self, call: Call, layers: int = _MOST_LAYERS) -> float:
         """Return the shortest timeout that covers the latency of the call's targets, and the calls that they make."""
@@ -125,11 +149,15 @@ class TimeoutAdvice:
     @once  # every caller of a service needs the same result
     def shorten(self, calls: tuple[Call, ...], limit: float) -> NewTimeouts | None:
         """Return the changes that fit all attempts of the calls into the limit, or None if the targets need more."""
-        plan = self._plan_within(calls, limit)
+        plan = self._shared_plan_within(calls, limit)
         if plan is None:
             return None
-        changes, caveat = self._changes_down_the_chain(plan)
+        changes, caveat = self._changes_down_the_chain([plan, *self._plans_of_other_missing(calls)])
         return NewTimeouts(_set_sentence(changes), caveat) if changes.count else None
+
+    def need_more_than(self, calls: tuple[Call, ...], limit: float) -> bool:
+        """Return whether healthy calls, with a second attempt where they are retried, may not end within the limit."""
+        return self._plan_within(calls, limit) is None
 
     def caveat(self, shortened: Iterable[Call]) -> str:
         """Return the text to append to an instruction that cuts these timeouts, or "" if all latencies are known."""
@@ -139,13 +167,13 @@ class TimeoutAdvice:
         """Return the alternative to shorter timeouts: all callers up the chain give the callee `wait` seconds."""
         if math.isinf(wait):
             return ""
-        timeouts = _longer_timeouts(tuple(outer_calls), callee, _with_own_work(wait))
+        timeouts = _longer_timeouts(tuple(outer_calls), callee, _with_own_work(wait), self)
         for waiter, seconds in timeouts.items():
             if isinstance(waiter, Component) and (instead := self.beyond_hard_limit(waiter, seconds)):
                 return instead
-        # No edits: the right values depend on a latency that only the team can measure.
-        longer = _longer_waits(tuple(outer_calls), callee, _with_own_work(wait))
-        return f"{_set_sentence(longer, verb='raise')} instead" if longer.count else ""
+        # No values: the right ones depend on a latency that only the team can measure.
+        names = list(dict.fromkeys(f"for {_short_name(waiter)}" for waiter in timeouts))
+        return f"raise `timeout` {listed(names, most=_MOST_NAMED)} instead" if names else ""
 
     def beyond_hard_limit(self, component: Component, seconds: float) -> str:
         """Return what to do if no setting lets a gateway or function wait this long, or "" if one may."""
@@ -158,47 +186,23 @@ class TimeoutAdvice:
         return ""
 
     def fit(self, call: Call, limit: float) -> NewTimeouts | None:
-        """Return changes that make a request with this call finish within `limit`, and before its callers time out.
+        """Return changes that make a request with this call, or else the call alone, finish within `limit`.
 
-        If that is impossible, try to meet only `limit`, first for the whole request and then for this call alone.
         Return None if the targets need more time.
         """
-        calls = self._made_with(call)
-        tightest = min(limit, self._time_left(call))
-        return self.shorten(calls, tightest) or self.shorten(calls, limit) or self.shorten((call,), limit)
-
-    @once
-    def planned(self, call: Call, layers: int = _MOST_LAYERS) -> float:
-        """Return how long one attempt may take once the fixes for the layers above the call are applied."""
-        stated_limit = try_limit(call)
-        current_timeout = stated_limit.value if isinstance(stated_limit, Known) else math.inf
-        time_left = self._time_left(call, layers)
-        request_kinds = self._analyses.slow_work.of(call.caller) if time_left < math.inf else ()
-        # The timeout only changes if a request that makes this call outlasts the time left.
-        calls_to_shorten = next(
-            (work.calls for work in request_kinds if call in work.calls and work.over(time_left)), None
-        )
-        if calls_to_shorten is None:
-            return current_timeout
-        plan = self._plan_within(calls_to_shorten, time_left) or self._tightest_plan(calls_to_shorten)
-        return min(current_timeout, plan.timeouts[call])
+        return self.shorten(self._made_with(call), limit) or self.shorten((call,), limit)
 
     def first_timeout(self, call: Call) -> Remedy:
         """Return the advice for a call without a timeout, as whole sentences."""
-        latency = self._latency(call)
-        wanted = max(latency, self._longest_work(call))
-        if not wanted:  # nothing is known about the targets
-            wanted = MODEL_TIMEOUT if asks_a_model(call) else _FIRST_TIMEOUT
         lowest = self.shortest(call) or _USUAL_TIMEOUT
-
         # Step down from the wanted timeout until all attempts fit into the time that the callers allow.
-        durations = round_durations(wanted, down_to=lowest)
+        durations = round_durations(self._wanted_timeout(call, _MOST_LAYERS), down_to=lowest)
         room = _SHARE_FOR_CALLS * self._time_left(call)
         fitting = (seconds for seconds in durations if not exceeds(_total_time({call: seconds}, _MAX_ATTEMPTS), room))
-        seconds = next(fitting, lowest)
+        seconds = self.timeout_for(call, next(fitting, lowest))
 
         advice = "Set `timeout` to " + edit("timeout", at_least(seconds, "s").text, call)
-        if not latency:
+        if not self._latency(call):
             advice += f". Raise it if healthy calls to {name_targets(call)} take longer"
         if of_callers := self.lengthen_callers(call, seconds):
             advice += ". " + of_callers + ", so callers wait long enough"
@@ -207,10 +211,16 @@ class TimeoutAdvice:
     def lengthen(self, outer_calls: Sequence[Call], calls: tuple[Call, ...]) -> NewTimeouts | None:
         """Return changes that cut the inner `calls` to their minimum, and raise the outer timeouts to cover them."""
         needed, inner_changes, caveat = self._tightest(calls)
-        longer = _longer_waits(tuple(outer_calls), calls[0].caller, needed)
+        longer = self._longer_waits(tuple(outer_calls), calls[0].caller, needed)
         if not longer.count:
             return None
         return NewTimeouts(_set_sentence(longer, inner_changes), caveat)
+
+    def lengthen_request(self, call: Call) -> NewTimeouts | None:
+        """Return changes that give a request with this call the time it needs; None for a platform's time limit."""
+        if may_have_limits(call.caller) and lowest_enforced_limit(call.caller, EXECUTION, self._analyses):
+            return None
+        return self.lengthen(waits_above(call), self._made_with(call))
 
     @once
     def slowest(self, calls: tuple[Call, ...]) -> Call:
@@ -229,8 +239,92 @@ class TimeoutAdvice:
         outer_calls = [outer for outer in calls_that_wait_for(call) if exceeds(total, _timeout_of(outer))]
         if not outer_calls and not exceeds(total, request_limit_on(call)):
             return ""
-        needed = max([_with_own_work(total), *map(self.shortest, outer_calls)])
-        return _set_sentence(_longer_waits(tuple(outer_calls), call.caller, needed))
+        return _set_sentence(self._longer_waits(tuple(outer_calls), call.caller, _with_own_work(total)))
+
+    @once
+    def _longer_waits(self, outer_calls: tuple[Call, ...], callee: Caller, seconds: float) -> _TimeoutChanges:
+        """Return the changes with which the outer calls, and all that wait for them, give the callee this long."""
+        timeouts = _longer_timeouts(outer_calls, callee, seconds, self)
+        return _TimeoutChanges.of(
+            _timeout_change(waiter, at_least(timeout, "s").text) for waiter, timeout in timeouts.items()
+        )
+
+    def _planned(self, call: Call, layers: int) -> float:
+        """Return how long one attempt may take once the fixes for the layers above the call are applied."""
+        stated_limit = try_limit(call)
+        current_timeout = stated_limit.value if isinstance(stated_limit, Known) else math.inf
+        if not layers or is_way_in(call):
+            return current_timeout
+        return min(current_timeout, self._service_plan(call.caller, layers).get(call.path, math.inf))
+
+    def _service_plan(self, caller: Caller, layers: int) -> Mapping[Hashable, float]:
+        """Return the timeouts to change in a service, by the path of each call: the lowest that any request needs."""
+        if (caller, layers) in self._service_plans:
+            return self._service_plans[caller, layers]
+        timeouts: dict[Hashable, float] = {}
+        for work, limits in self._limits_of_work(caller, layers):
+            for plan in self._plans_for(work.all_calls, limits):
+                for call, seconds in plan.timeouts.items():
+                    if exceeds(timeouts.get(call.path, _timeout_of(call)), seconds):
+                        timeouts[call.path] = seconds
+        self._service_plans[caller, layers] = timeouts
+        return timeouts
+
+    def _plans_for(self, calls: tuple[Call, ...], limits: Iterable[float]) -> Iterator[_TimeoutPlan]:
+        """Yield the timeouts that each reason for a change asks for: missing ones, and the limits that are exceeded."""
+        missing = filter(_is_missing, calls)
+        yield _TimeoutPlan({call: self._wanted_timeout(call, _MOST_LAYERS) for call in missing}, _MAX_ATTEMPTS)
+        for limit in sorted(limits):
+            plan = self._plan_within(calls, limit)
+            yield plan or self._tightest_plan(calls)
+            if plan is not None:  # it fits the longer limits too
+                return
+
+    def _limits_of_work(self, caller: Caller, layers: int) -> Iterator[tuple[Work, set[float]]]:
+        """Yield each kind of request of a service, with the time limits that it can exceed."""
+        slow_work = self._analyses.slow_work
+        works = {id(work): work for work in slow_work.of(caller)}
+        required: defaultdict[int, set[float]] = defaultdict(set)
+        optional: defaultdict[int, set[float]] = defaultdict(set)
+        for outer in (*caller.incoming_calls, *ways_in(caller).values()):
+            if not outer.is_awaited:
+                continue
+            proxy_timeout, _ = default_wait(outer)
+            outer_limits = {self._planned(outer, layers - 1), self._planned(outer, 0), proxy_timeout}
+            for work in slow_work.of(caller, outer):
+                works[id(work)] = work
+                (required if outer.is_hard else optional)[id(work)].update(outer_limits)
+        run_limit = lowest_enforced_limit(caller, EXECUTION, self._analyses) if may_have_limits(caller) else None
+        run_seconds = math.inf if run_limit is None else run_limit.amount
+        for key, work in works.items():
+            own = {max(map(request_limit_on, work.all_calls), default=math.inf), run_seconds}
+            # A caller that can do without the response doesn't decide for those that need it.
+            of_callers = _exceeded(required[key], work) or _exceeded(optional[key], work)
+            yield work, of_callers | _exceeded(own, work)
+
+    def _shared_plan_within(self, calls: tuple[Call, ...], limit: float) -> _TimeoutPlan | None:
+        """Return the timeouts that all findings advise for the calls, or None if they don't end within the limit."""
+        own_plan = self._plan_within(calls, limit)
+        if own_plan is None:
+            return None
+        timeouts = self._shared(own_plan).timeouts
+        for max_attempts in (_MAX_ATTEMPTS, _MIN_ATTEMPTS):
+            if not exceeds(_total_time(timeouts, max_attempts), _SHARE_FOR_CALLS * limit):
+                return _TimeoutPlan(timeouts, max_attempts)
+        return None
+
+    def _shared(self, plan: _TimeoutPlan) -> _TimeoutPlan:
+        """Return the plan with the timeouts that all findings advise."""
+        timeouts = {call: self.timeout_for(call, seconds) for call, seconds in plan.timeouts.items()}
+        return _TimeoutPlan(timeouts, plan.max_attempts)
+
+    def _plans_of_other_missing(self, calls: tuple[Call, ...]) -> Iterator[_TimeoutPlan]:
+        """Yield the other missing timeouts of a service, if one of these calls lacks its own. They are one mistake."""
+        if not any(map(_is_missing, calls)):
+            return
+        for work in self._analyses.slow_work.of(calls[0].caller):
+            missing = filter(_is_missing, work.calls)
+            yield _TimeoutPlan({call: self.timeout_for(call, math.inf) for call in missing}, _MAX_ATTEMPTS)
 
     @once
     def _plan_within(self, calls: tuple[Call, ...], limit: float) -> _TimeoutPlan | None:
@@ -239,13 +333,14 @@ class TimeoutAdvice:
         shortest = {call: self.shortest(call) for call in calls}
         if exceeds(_total_time(shortest, _MIN_ATTEMPTS), room):
             return None
+        longest = {call: self._current_or_wanted(call, _MOST_LAYERS) for call in calls}
         # Drop retries before a timeout gets so short that it may cut off healthy responses.
         with_all_retries = (_MAX_ATTEMPTS, _AMPLE_TIMEOUT)
         with_fewer_retries = (_MIN_ATTEMPTS, min(_USUAL_TIMEOUT, limit / 10))
         for max_attempts, lowest_cap in (with_all_retries, with_fewer_retries):
             for cap in round_durations(limit, down_to=lowest_cap):
                 # Cap each current timeout, but never below what its target needs.
-                timeouts = {call: max(shortest[call], min(_timeout_of(call), cap)) for call in calls}
+                timeouts = {call: max(shortest[call], min(longest[call], cap)) for call in calls}
                 if not exceeds(_total_time(timeouts, max_attempts), room):
                     return _TimeoutPlan(timeouts, max_attempts)
         return None
@@ -259,15 +354,15 @@ class TimeoutAdvice:
     @once
     def _tightest(self, calls: tuple[Call, ...]) -> tuple[float, _TimeoutChanges, str]:
         """Return the least time that a caller must wait for the calls, the changes this takes, and their caveat."""
-        plan = self._tightest_plan(calls)
-        changes, caveat = self._changes_down_the_chain(plan)
+        plan = self._shared(self._tightest_plan(calls))
+        changes, caveat = self._changes_down_the_chain([plan])
         return _with_own_work(_total_time(plan.timeouts, plan.max_attempts)), changes, caveat
 
-    def _changes_down_the_chain(self, first: _TimeoutPlan) -> tuple[_TimeoutChanges, str]:
-        """Return the changes of a plan and of all timeouts below it that would no longer fit, and their caveat."""
+    def _changes_down_the_chain(self, plans: Iterable[_TimeoutPlan]) -> tuple[_TimeoutChanges, str]:
+        """Return the changes of the plans and of all timeouts below it that would no longer fit, and their caveat."""
         timeouts: dict[Call, float] = {}
         attempts: dict[Call, int] = {}
-        pending = deque([(first, _MOST_LAYERS)])
+        pending = deque((plan, _MOST_LAYERS) for plan in plans)
         while pending:
             plan, layers_left = pending.popleft()
             for call, seconds in plan.timeouts.items():
@@ -284,7 +379,7 @@ class TimeoutAdvice:
         if call.spec.cancellation is True:  # the target stops working when the call times out
             return
         for work in self._inner_work(call):
-            if work.over(timeout) and (plan := self._plan_within(work.calls, timeout)):
+            if work.over(timeout) and (plan := self._shared_plan_within(work.calls, timeout)):
                 yield plan
 
     def _inner_work(self, call: Call) -> list[Work]:
@@ -308,7 +403,7 @@ class TimeoutAdvice:
         cache_key = call.caller, restriction_of(call), layers
         if cache_key not in self._times_left:
             outer_calls = [outer for outer in waits_above(call) if outer.is_hard]
-            limits = (self.planned(outer, layers - 1) for outer in outer_calls)
+            limits = (self._planned(outer, layers - 1) for outer in outer_calls)
             self._times_left[cache_key] = min([request_limit_on(call), *limits])
         return self._times_left[cache_key]
 
@@ -325,17 +420,61 @@ class TimeoutAdvice:
             times.append(ample if exceeds(slowest, _timeout_of(call)) else min(ample, _timeout_of(call)))
         return max(times)
 
-    def _longest_work(self, call: Call) -> float:
-        """Return the timeout that covers the targets' own calls with their current settings, or 0."""
-        longest = max((step.seconds for work in self._inner_work(call) for step in work.steps), default=0.0)
-        return _with_own_work(longest)
+    def _current_or_wanted(self, call: Call, layers: int) -> float:
+        return self._wanted_timeout(call, layers) if _is_missing(call) else _timeout_of(call)
+
+    def _wanted_timeout(self, call: Call, layers: int) -> float:
+        """Return the first timeout of a call that has none, if its callers have the time."""
+        if (call, layers) not in self._wanted:
+            works = self._inner_work(call) if layers else []
+            inner = max((self._time_with_first_timeouts(work, layers - 1) for work in works), default=0.0)
+            wanted = max(self._latency(call), _with_own_work(inner))
+            if not wanted:  # nothing is known about the targets
+                wanted = MODEL_TIMEOUT if asks_a_model(call) else _FIRST_TIMEOUT
+            lowest = self.shortest(call, layers) or _USUAL_TIMEOUT
+            self._wanted[call, layers] = next(round_durations(wanted, down_to=lowest), lowest)
+        return self._wanted[call, layers]
+
+    def _time_with_first_timeouts(self, work: Work, layers: int) -> float:
+        """Return how long a request can take once each of its calls has a timeout."""
+        calls = work.all_calls
+        if not any(map(_is_missing, calls)):
+            return max((step.seconds for step in work.steps), default=0.0)
+        total = _total_time({call: self._current_or_wanted(call, layers) for call in calls}, _MAX_ATTEMPTS)
+        return min(total, max(map(request_limit_on, calls)))
+
+    def _ample_timeout(self, call: Call, layers: int) -> float:
+        """Return the timeout that covers the latency of the call's targets, and their calls once those are fixed."""
+        if (call, layers) not in self._ample:
+            inner = self._ample_for_work(self._inner_work(call), layers - 1) if layers else 0.0
+            self._ample[call, layers] = max(self.shortest(call, layers), inner)
+        return self._ample[call, layers]
+
+    def _ample_for_work(self, works: Iterable[Work], layers: int) -> float:
+        """Return the timeout that covers each of these kinds of request, with the timeouts that findings advise."""
+        return _with_own_work(max((self._advised_total(work.all_calls, layers) for work in works), default=0))
+
+    @once  # each caller of a service asks for the same calls
+    def _advised_total(self, calls: tuple[Call, ...], layers: int) -> float:
+        """Return the time of the calls with the timeouts that findings advise."""
+        timeouts = {}
+        longest_retries = 0.0
+        for call in calls:
+            timeouts[call] = self.timeout_for(call, self._current_or_wanted(call, layers))
+            # Even an optional call is raised, if its target would go on working after it.
+            needed = max(self.shortest(call, layers), self._time_for_inner_calls(call, layers))
+            if exceeds(needed, _timeout_of(call)):
+                timeouts[call] = self._ample_timeout(call, layers)
+                if self._inner_work(call):  # a timeout that is raised for the work behind it keeps all attempts
+                    longest_retries = max(longest_retries, _total_time({call: timeouts[call]}, _MAX_ATTEMPTS))
+        return max(longest_retries, _total_time(timeouts, _MIN_ATTEMPTS))
 
     def _time_for_inner_calls(self, call: Call, layers: int) -> float:
         """Return the time that the call's targets need for their own calls, if those are as short as they can be."""
         if not layers:
             return 0.0
-        works = [work for work in self._inner_work(call) if work.calls]
-        totals = [self._shortest_total(tuple(work.calls), layers - 1) for work in works]
+        works = [work for work in self._inner_work(call) if work.all_calls]
+        totals = [self._shortest_total(work.all_calls, layers - 1) for work in works]
         return _with_own_work(max(totals)) if totals else 0.0
 
     def _shortest_total(self, calls: tuple[Call, ...], layers: int) -> float:
@@ -354,6 +493,12 @@ class TimeoutAdvice:
 def timeout_advice(analyses: Analyses) -> TimeoutAdvice:
     """Return the advice that all findings of a run share, so that the time of each call is computed once."""
     return TimeoutAdvice(analyses)
+
+
+def lowest_enforced_limit(component: Component, measure: str, analyses: Analyses) -> Bound | None:
+    """Return the lowest of the technology's limits on this measure that cut requests off, or None."""
+    bounds = (bound for bound in analyses.measures.limits_on(component, measure) if bound.limit.kind in _ENFORCED_KINDS)
+    return min(bounds, key=lambda bound: bound.amount, default=None)
 
 
 def with_margin(latency: float) -> float:
@@ -397,6 +542,27 @@ def _timeout_of(call: Call) -> float:
     return limit.value if isinstance(limit, Known) else math.inf
 
 
+def _is_missing(call: Call) -> bool:
+    """Return whether the call is declared to have no timeout, and no proxy on its path has one."""
+    limit = longest_try(call)
+    return isinstance(limit, Known) and limit.value == math.inf
+
+
+def _exceeded(limits: Iterable[float], work: Work) -> set[float]:
+    """Return the limits that a request can exceed with its current timeouts, or one call if the request lasted."""
+    single_calls = (_total_time({call: _timeout_of(call)}, _MAX_ATTEMPTS) / rounds(call) for call in work.all_calls)
+    longest = max([0.0, *single_calls, *(step.seconds for step in work.steps)])
+    return {limit for limit in limits if limit < math.inf and exceeds(longest, limit)}
+
+
+def _calls_through(network: Component) -> Iterator[Call]:
+    """Yield the calls that pass the network, including those from the users of flows."""
+    calls = [edge.item for edge in network.incoming if isinstance(edge.item, Call)]
+    entries = {flow.entry: None for flow in network.system.flows.values() if flow.entry and network in flow.through}
+    calls += [call for entry in entries for call in ways_in(entry).values()]
+    return (call for call in calls if call.is_awaited and network in call.through)
+
+
 def _least_for_model(call: Call) -> float:
     """Return the shortest timeout to advise for a call to a language model, or 0 for other calls."""
     return min(_SHORTEST_OF_MODEL, _timeout_of(call)) if asks_a_model(call) else 0.0
@@ -425,16 +591,9 @@ def _pauses(call: Call, attempts: int) -> float:
 
 
 @once
-def _longer_waits(outer_calls: tuple[Call, ...], callee: Caller, seconds: float) -> _TimeoutChanges:
-    """Return the changes with which the outer calls, and all that wait for them, give the callee this long."""
-    timeouts = _longer_timeouts(outer_calls, callee, seconds)
-    return _TimeoutChanges.of(
-        _timeout_change(waiter, at_least(timeout, "s").text) for waiter, timeout in timeouts.items()
-    )
-
-
-@once
-def _longer_timeouts(outer_calls: tuple[Call, ...], callee: Caller, seconds: float) -> dict[Call | Component, float]:
+def _longer_timeouts(
+    outer_calls: tuple[Call, ...], callee: Caller, seconds: float, advice: TimeoutAdvice
+) -> dict[Call | Component, float]:
     """Return the new timeout of each call, network and service up the chain that gives up on the callee too soon."""
     timeouts: dict[Call | Component, float] = {}
     # Each entry has the calls to examine, the services below them (nearest first), and the time that those need.
@@ -455,14 +614,14 @@ def _longer_timeouts(outer_calls: tuple[Call, ...], callee: Caller, seconds: flo
             too_short = [
                 waiter for waiter, limit in _limits_on_path(outer) if exceeds(wait, timeouts.get(waiter, limit))
             ]
-            timeouts.update(dict.fromkeys(too_short, timeout))
+            timeouts.update({waiter: advice.raised(waiter, timeout) for waiter in too_short})
             if too_short and outer.follows_request and not has_deadline(outer) and len(chain) < _MOST_LAYERS:
                 # This caller now waits longer, so its own callers must too.
-                total = _total_time({outer: timeout}, _MAX_ATTEMPTS)
+                total = _total_time({outer: timeouts.get(outer, timeout)}, _MAX_ATTEMPTS)
                 pending.append((waits_above(outer), (outer.caller, *chain), total))
         # The service's own request timeout may be too short as well.
         if exceeds(wait, timeouts.get(service, request_limit(service))):
-            timeouts[service] = timeout
+            timeouts[service] = advice.raised(service, timeout)
     return timeouts
 
 
@@ -478,9 +637,16 @@ def _limits_on_path(call: Call) -> Iterator[tuple[Call | Component, float]]:
 
 def _short_name(waiter: Call | Component) -> str:
     """Return `'web' -> 'db'` or `'web'`. One sentence may list several calls."""
-    if isinstance(waiter, Call):
-        return f"'{waiter.caller.label}' -> {name_targets(waiter)}"
-    return f"'{waiter.label}'"
+    if not isinstance(waiter, Call):
+        return f"'{waiter.label}'"
+    name = f"'{waiter.caller.label}' -> {name_targets(waiter)}"
+    twins = [call for call in calls_to_same_targets(waiter) if call is not waiter]
+    if not twins or waiter not in waiter.caller.calls:
+        return name
+    if restriction_of(waiter):
+        return f"{name} (in {listed_names(restriction_of(waiter), most=_MOST_NAMED)})"
+    has_own_access = waiter.access and all(twin.access != waiter.access for twin in twins)
+    return f"{name} ({waiter.access})" if has_own_access else name
 
 
 def _timeout_change(waiter: Call | Component, value: str) -> Fix:

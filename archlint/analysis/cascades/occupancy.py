@@ -17,7 +17,7 @@ from msgspec.structs import replace
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.connections.callers import connections_of_one, pool_of
 from archlint.analysis.load.overload.mitigations import limit_in_flight, limits_calls
-from archlint.analysis.load.overload.waiting import requests_making
+from archlint.analysis.load.overload.waiting import requests_making, within_request_timeout
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import in_sequence
@@ -122,6 +122,7 @@ def occupancy(demand: Demand) -> Occupancy:
     healthy_in_flight = _attempts_in_flight(_rates_by_route(demand.rates))
     in_flight = _attempts_in_flight(demand.answered)
     waiting = {call: _waiting_requests(call, seconds, demand) for call, seconds in demand.waits.items()}
+    waiting = within_request_timeout(waiting, demand.rates, demand.requests)
     slow_calls = [
         call
         for call in dict.fromkeys((*demand.calls, *waiting))
@@ -138,6 +139,7 @@ def occupancy(demand: Demand) -> Occupancy:
         held_workers[pool.call] = min(pool.size + pool.rate * pool.wait, _bulkhead_places(calls, demand.count))
 
     held_workers = {call: workers for call, workers in held_workers.items() if call.follows_request}
+    held_workers = within_request_timeout(held_workers, demand.rates, demand.requests)
     workers_per_instance = stated(demand.service.spec, "capacity.concurrency")
     return Occupancy(
         slots=None if workers_per_instance is None else float(workers_per_instance) * demand.count,

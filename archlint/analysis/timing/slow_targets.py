@@ -23,6 +23,7 @@ from archlint.analysis.timing.retry_policy import (
     has_deadline,
     limit_on_call,
     longest_try,
+    request_limit_on,
     retries_timeouts,
     try_limit,
     waits,
@@ -91,7 +92,19 @@ def rounds(call: Call) -> int:
 
 @once
 def time_waited(call: Call, retries: Retries) -> Derived[float]:
-    """Return the seconds that a request which makes the call waits for a slow target, with all repeats."""
+    """Return the seconds that a request which makes the call waits for a slow target, with all repeats.
+
+    The wait ends with the request. It is infinite if nothing ends the call itself.
+    """
+    total = _time_of_rounds(call, retries)
+    if isinstance(total, Unknown) or total.value == math.inf or not call.follows_request:
+        return total
+    return Known(min(total.value, request_limit_on(call)), "derived")
+
+
+@once
+def _time_of_rounds(call: Call, retries: Retries) -> Derived[float]:
+    """Return the seconds that all repeats of a call to a slow target would take, if the request lasted that long."""
     per_round = _least_time_held(call, retries)
     repeated = rounds(call)
     if repeated == 1 or isinstance(per_round, Unknown):
@@ -161,7 +174,7 @@ def waited_for(calls: Iterable[Call], retries: Retries) -> tuple[list[tuple[Call
     for call in calls:
         if not call.follows_request:
             continue
-        seconds = time_waited(call, retries)
+        seconds = _time_of_rounds(call, retries)
         if isinstance(seconds, Unknown):
             missing.extend(seconds.fields)
         else:
@@ -175,7 +188,10 @@ def waited_for(calls: Iterable[Call], retries: Retries) -> tuple[list[tuple[Call
 def longest_batch(consume: Consume, batch: Batch, retries: Retries) -> SlowTargets:
     """Return the longest that a batch of messages waits for its calls, if all their targets are slow."""
     waited, _ = waited_for(filter(_is_awaited, calls_of_message(consume)), retries)
-    return _wait_of_batch(dict(waited), batch)
+    slow = _wait_of_batch(dict(waited), batch)
+    # The consumer's own timeout ends each message, however many calls that makes.
+    limit_per_message = _limit_on_work(call for call, _ in waited)
+    return SlowTargets(min(slow.seconds, batch.rounds * limit_per_message), slow.calls)
 
 
 def usual_batch(calls: Iterable[Call], batch: Batch) -> SlowTargets:
@@ -221,13 +237,18 @@ class Work(Struct, frozen=True):
     """How long one kind of request keeps a service at work.
 
     `steps` are for one, two and all targets slow. `calls` are all that the request waits for, and `waits` has the
-    longest wait for each.
+    longest wait for each. `endless` are the further calls that nothing ends, which no step counts.
     """
 
     steps: tuple[SlowTargets, ...]
     missing: tuple[str, ...]
     calls: tuple[Call, ...] = ()
     waits: tuple[float, ...] = ()
+    endless: tuple[Call, ...] = ()
+
+    @property
+    def all_calls(self) -> tuple[Call, ...]:
+        return self.calls + self.endless
 
     def over(self, limit: float) -> TooLong | None:
         """Return the fewest slow targets that take longer than the limit, or None if even all of them do not."""
@@ -286,7 +307,10 @@ class SlowWork:
         finite = [(call, seconds) for call, seconds in timed_calls if seconds < math.inf]
         waited = [*finite, *_fallback_waits(finite, self._retries)]
         steps = tuple(SlowTargets(min(step.seconds, limit), step.calls) for step in if_slow(waited))
-        return Work(steps, tuple(missing), tuple(call for call, _ in waited), tuple(wait for _, wait in waited))
+        endless = tuple(call for call, seconds in timed_calls if seconds == math.inf)
+        return Work(
+            steps, tuple(missing), tuple(call for call, _ in waited), tuple(wait for _, wait in waited), endless
+        )
 
 
 def _limit_on_work(calls: Iterable[Call]) -> float:

@@ -18,7 +18,7 @@ from archlint.analysis.load.overload.breakers import FEW, largest_single_cause
 from archlint.analysis.load.overload.waiting import requests_making, requests_waiting
 from archlint.analysis.requests.kinds import calls_to_same_targets
 from archlint.analysis.requests.units import restriction_of
-from archlint.analysis.timing.retry_policy import try_limit, waits
+from archlint.analysis.timing.retry_policy import request_limit_on, try_limit, waits
 from archlint.analysis.timing.slow_targets import rounds, time_held, time_waited, tries_of_slow
 from archlint.analysis.values import stated as value_of
 from archlint.checks.findings.counts import show_all
@@ -90,7 +90,8 @@ def slow_dependency_holds_all_slots(item: Call | Publish, analyses: Analyses) ->
     slow. Waiting requests = requests per second that make the call x the longest wait.
 
     - The longest wait is attempts x timeout + backoff, for each sequential call. Attempts count only if timeouts are
-      retried. The wait is capped by the declared or default timeout of any proxy on the path.
+      retried. The wait is capped by the declared or default timeout of any proxy on the path, and all waits of a
+      request end at its service's own `timeout`.
     - If the calls exhaust their pool, each also waits up to `acquire_timeout` for a connection.
     - Normal processing for all flows needs workers too (request rate x `capacity.service_time`).
     - A direct publish with a `timeout` is treated like a call.
@@ -161,6 +162,7 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
     timeout = present(publish.spec.timeout)
     if not timeout:
         raise NotApplicable  # no-timeout reports the cause
+    timeout = min(timeout, request_limit_on(publish))
     concurrency = value_of(stated(service.spec, "capacity.concurrency"), "services.*.capacity.concurrency")
     messages, workers_each, count = need(
         publish, analyses.load.of_publish(publish), concurrency, analyses.capacity.most_at_peak(service)
@@ -382,12 +384,13 @@ def _advise_timeout(call: Call, clears: Iterable[Clear], analyses: Analyses) -> 
     longest = next((clear.value for clear in clears if clear.field.endswith("timeout")), None)
     if not isinstance(longest, float):
         return ""
-    timeout = round_down(longest, "s")
+    short_enough = round_down(longest, "s").value
     advice = timeout_advice(analyses)
-    is_set_by_another_fix = advice.planned(call) < (call.timeout or math.inf)
-    if timeout.value < advice.safe_timeout(call) or is_set_by_another_fix:
+    seconds = advice.timeout_for(call, short_enough)
+    if seconds > short_enough or seconds < advice.safe_timeout(call):
         return ""
-    return f"Set `{call.timeout_field}` to " + edit(call.timeout_field, timeout.text, call) + advice.caveat([call])
+    value = edit(call.timeout_field, at_most(seconds, "s").text, call)
+    return f"Set `{call.timeout_field}` to " + value + advice.caveat([call])
 
 
 def _wide_bulkhead_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:

@@ -452,12 +452,11 @@ def _remedy_for_inversion(call: Call, overrun: TooLong, outer_timeout: float, an
     """Return shorter inner timeouts or, if their targets need more time, a longer outer timeout."""
     advice = timeout_advice(analyses)
     propagate = "Propagate the caller's deadline (" + passed_deadline(overrun.calls) + ")"
-    # Another finding's fix may shorten the outer timeout, so try to fit that planned value first.
-    if shorter := advice.shorten(overrun.calls, advice.planned(call)) or advice.shorten(overrun.calls, outer_timeout):
+    if shorter := advice.shorten(overrun.calls, outer_timeout):
         note = ", so all attempts finish in time" if _any_retries_timeouts(overrun.calls) else ""
         raise_outer = advice.raise_outer([call], overrun.calls[0].caller, overrun.steps[-1].seconds)
         return either(shorter.explained(note, raise_outer), propagate)
-    if longer := advice.lengthen([call], overrun.calls):
+    if advice.need_more_than(overrun.calls, outer_timeout) and (longer := advice.lengthen([call], overrun.calls)):
         slowest = advice.slowest(overrun.calls)
         return either(longer.explained(f". A shorter timeout would cut off healthy calls to {name_targets(slowest)}"))
     return either(propagate)

@@ -165,9 +165,10 @@ def _advise_longer_timeout(call: Call, seconds: float, analyses: Analyses) -> Re
     """Return the advice to raise the timeout, and those of the callers that would then give up first."""
     if call.is_hard:  # cover the p99, or retries would hide that healthy responses time out
         seconds = max(seconds, *(analyses.latencies.quantiles(target).least(0.99) for target in call.targets))
-    seconds = with_margin(seconds)
+    advice = timeout_advice(analyses)
+    seconds = advice.raised(call, with_margin(seconds))
     longer = f"Set `{call.timeout_field}` to " + edit(call.timeout_field, at_least(seconds, "s").text, call)
-    caller_changes = timeout_advice(analyses).lengthen_callers(call, seconds)
+    caller_changes = advice.lengthen_callers(call, seconds)
     return longer + ". " + caller_changes + ", so callers wait long enough" if caller_changes else longer
 
 

@@ -28,7 +28,14 @@ from archlint.analysis.timing.retry_policy import (
 from archlint.analysis.timing.slow_targets import SlowTargets, time_held
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.fixes.alternatives import quoted_on_each, with_alternative
-from archlint.checks.fixes.timeouts import EXECUTION, UPSTREAM, NewTimeouts, healthy_calls_must_fit, timeout_advice
+from archlint.checks.fixes.timeouts import (
+    EXECUTION,
+    UPSTREAM,
+    NewTimeouts,
+    healthy_calls_must_fit,
+    lowest_enforced_limit,
+    timeout_advice,
+)
 from archlint.fix import capitalised, manual_step
 from archlint.plugin import (
     ERROR,
@@ -193,14 +200,10 @@ def function_timeout_below_its_work(component: Component, analyses: Analyses) ->
 NEAR = 0.5
 """A share of a gateway's limit. With a p99 above it, a day that is twice as slow takes requests past the limit."""
 
-_ENFORCED_KINDS = ("hard", "quota", "default")
-
 
 def _earliest_cutoff(component: Component, measure: str, analyses: Analyses) -> _Cutoff | None:
     """Return the component's earliest cutoff, from its `timeout` or an enforced limit, or None."""
-    # A recommended limit doesn't cut requests off.
-    bounds = [bound for bound in analyses.measures.limits_on(component, measure) if bound.limit.kind in _ENFORCED_KINDS]
-    lowest = min(bounds, key=lambda bound: bound.amount, default=None)
+    lowest = lowest_enforced_limit(component, measure, analyses)
     timeout = stated(component.spec, "timeout") if isinstance(component, Network | Service) else None
     if isinstance(timeout, int | float) and timeout and (lowest is None or timeout < lowest.amount):
         return _Cutoff(float(timeout), "timeout")
@@ -405,10 +408,8 @@ def _advise_shorter_wait(call: Call, cutoff: _Cutoff, if_too_short: str, analyse
 
     known_answers = filter(None, map(slowest_answer, call.targets))
     slowest = max((seconds for seconds, _field in known_answers), default=0.0)
-    time_for_call = _SHARE_FOR_A_CALL * cutoff.after
-    if slowest < time_for_call:
-        deadline = NewTimeouts(_advise_deadline(call, time_for_call), advice.caveat([call]))
-        return either(deadline.explained("", if_too_short))
+    if slowest < _SHARE_FOR_A_CALL * cutoff.after:
+        return either(_advise_deadline_or_more_time(call, cutoff, if_too_short, analyses))
 
     reason = f"it takes up to {show(slowest, 's')} to respond"
     if answer_is_needed(call) or not call.writes:
@@ -423,11 +424,23 @@ def _advise_shorter_wait(call: Call, cutoff: _Cutoff, if_too_short: str, analyse
     )
 
 
-def _advise_deadline(call: Call, seconds: float) -> Remedy:
-    """Return advice to fit all attempts of the call into `seconds`, and to pass that deadline on to its target."""
+def _advise_deadline_or_more_time(call: Call, cutoff: _Cutoff, if_too_short: str, analyses: Analyses) -> Remedy:
+    """Return advice to end all attempts of the call before the cutoff, unless other findings give it longer."""
+    advice = timeout_advice(analyses)
     max_attempts = attempts(call)
     count = max_attempts.value if isinstance(max_attempts, Known) and max_attempts.value < math.inf else 1
-    timeout = edit(call.timeout_field, round_down(seconds / count, "s").text, call)
+    fitting = round_down(_SHARE_FOR_A_CALL * cutoff.after / count, "s").value
+    shared = advice.timeout_for(call, max(fitting, advice.shortest(call)))
+    is_own_timeout = cutoff.after == request_limit_on(call)
+    if shared > fitting and is_own_timeout and (longer := advice.lengthen_request(call)):
+        return longer.explained(f". A shorter timeout would cut off healthy calls to {name_targets(call)}")
+    deadline = NewTimeouts(_advise_deadline(call, min(shared, fitting)), advice.caveat([call]))
+    return deadline.explained("", if_too_short)
+
+
+def _advise_deadline(call: Call, seconds: float) -> Remedy:
+    """Return advice to end each attempt of the call after `seconds`, and to pass that deadline on to its target."""
+    timeout = edit(call.timeout_field, at_most(seconds, "s").text, call)
     advice = (
         f"Set `{call.timeout_field}` to "
         + timeout

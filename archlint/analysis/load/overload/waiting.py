@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 from archlint.analysis.load.connections.callers import connections_of_one
 from archlint.analysis.load.overload.mitigations import limit_in_flight
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.requests.kinds import in_sequence
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.timing.retries import Retries
+from archlint.analysis.timing.retry_policy import request_limit_on
 from archlint.analysis.timing.slow_targets import time_waited
 from archlint.analysis.values import Derived, Known, Unknown, combine
 from archlint.system.elements import NONE, Call, Caller, Component, stated
@@ -21,6 +23,7 @@ def requests_waiting(calls: Iterable[Call], load: Load, retries: Retries, *, at_
     Little's law for each stage: requests per second that make the call x the time that each waits.
     """
     waiting: dict[Call, float] = {}
+    rates: dict[Call, float] = {}
     missing = list[str]()
     for call in calls:
         rate = load.of_call_at_least(call) if at_least else load.of_call(call)
@@ -28,7 +31,40 @@ def requests_waiting(calls: Iterable[Call], load: Load, retries: Retries, *, at_
         missing += [name for term in (rate, seconds) if isinstance(term, Unknown) for name in term.fields]
         if isinstance(rate, Known) and isinstance(seconds, Known):
             waiting[call] = requests_making(call, rate.value) * seconds.value if rate.value else 0.0
-    return Unknown(*missing) if missing else Known(in_sequence(waiting), "derived")
+            rates[call] = rate.value
+    if missing:
+        return Unknown(*missing)
+    if len(waiting) > 1:  # `time_waited` already ends one call with its request
+        waiting = within_request_timeout(waiting, rates, load.at_least(next(iter(waiting)).caller))
+    return Known(in_sequence(waiting), "derived")
+
+
+def within_request_timeout(
+    waiting: Mapping[Call, float], rates: Mapping[Call, float], requests: float
+) -> dict[Call, float]:
+    """Return the requests that wait for each call of a service, reduced so that none waits beyond its timeout.
+
+    By Little's law, at most request rate x request timeout wait at once, however many calls each makes.
+    `rates` are the calls per second, and `requests` the known requests per second of the service.
+    """
+    bounded = dict(waiting)
+    in_requests = [call for call in waiting if call.follows_request and request_limit_on(call) < math.inf]
+    if not in_requests:
+        return bounded
+    by_kind: dict[object, list[Call]] = {}
+    for call in in_requests:
+        by_kind.setdefault(restriction_of(call), []).append(call)
+    for calls in (*by_kind.values(), in_requests):
+        making = {call: requests_making(call, rates.get(call, 0.0)) for call in calls}
+        # A call that a share of the requests make shows how many there are of its kind.
+        of_kind = max(rate / (call.spec.share or 1.0) for call, rate in making.items())
+        is_one_kind = calls is not in_requests
+        request_rate = min(math.fsum(making.values()), of_kind if is_one_kind else max(of_kind, requests))
+        most = request_rate * request_limit_on(calls[0])
+        total = in_sequence({call: bounded[call] for call in calls})
+        if most < total < math.inf:
+            bounded.update({call: bounded[call] * most / total for call in calls})
+    return bounded
 
 
 def most_waiting(caller: Caller, instances: Derived[int], load: Load, retries: Retries) -> Derived[float]:
