@@ -296,9 +296,10 @@ def run_check(
         if source is not None or further:
             raise UsageError("--fix and --diff only edit manifests and can't be used with --from")
         uncompared = with_environment(_without_comparison(request, settings))
+        marks_examples = settings.format != "text"
         if diff:
-            return fixing.show_difference(uncompared)
-        if fixing.fix(uncompared) and new_since is not None:
+            return fixing.show_difference(uncompared, marks_examples=marks_examples)
+        if fixing.fix(uncompared, marks_examples=marks_examples) and new_since is not None:
             # What git has said about the files is out of date.
             settings = RunSettings(context)
             request = replace(request, side=Side(settings.revision), configurations=settings.configurations)
@@ -471,8 +472,11 @@ def _first_notes(notes: Sequence[Note]) -> Sequence[str]:
 
 
 def _notes_to_show(report: Report, format: str) -> Sequence[str]:
-    """Return the notes to print: for a change only the new ones, and in `text` only the first few."""
+    """Return the notes to print: for a change only the new ones, and in `text` only the first few that matter."""
     notes = report.note_records if format == "full" else report.new_notes
+    # Without a workload or a verdict, an importer's notes may be all that says why.
+    if format == "text" and report.since is None and report.summary.has_workload and not report.summary.no_verdict:
+        notes = tuple(note for note in notes if not note.is_detail)
     if format == "text" and report.inventory is not None:
         return _first_notes(notes)
     return [note.text for note in notes]

@@ -24,6 +24,8 @@ class Note(Struct, frozen=True):
     """The names that the note is about."""
     folded: int = 0
     """How many more notes of its kind this one stands for."""
+    is_detail: bool = False
+    """Whether it only says how an importer read a line. An audit shows such notes with `--format full`."""
 
     @property
     def is_on_whole_line(self) -> bool:

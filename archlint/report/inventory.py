@@ -82,8 +82,10 @@ def _unread_names(contents: Contents) -> list[str]:
     return list(dict.fromkeys(name for unread in contents.unread_productions for name in unread.names))
 
 
-def what_was_not_read(contents: Contents, *, with_environments: bool = True, step: str = "") -> list[str]:
-    """Return paragraphs on the files that were not read: a count, an example, its advice, and the `step`."""
+def what_was_not_read(
+    contents: Contents, *, with_environments: bool = True, with_skipped: bool = True, step: str = ""
+) -> list[str]:
+    """Return paragraphs on the unread files that matter: a count, an example, its advice, and the `step`."""
     lines = [*_environment_line(contents, _WIDTH)] if with_environments else []
     missing = _needed_but_unread(contents)
     if groups := _by_form(missing):
@@ -92,9 +94,9 @@ def what_was_not_read(contents: Contents, *, with_environments: bool = True, ste
         lines.append(f"Not read: {_count_forms(missing)}{lead} {_path_with_reason(example)}")
     if step:
         lines.append(step)
-    if noted := _unread_and_not_needed(contents):
-        lines.append(f"{_NOTED}: {_count_forms(noted)}.")
-    return [visible(line) for line in (*lines, *_set_aside_lines(contents))]
+    if with_skipped or not contents.has_deployment:  # then a skipped file may be the deployment
+        lines += _set_aside_lines(contents)
+    return [visible(line) for line in lines]
 
 
 def full_lines(contents: Contents, most: int = 20) -> list[str]:

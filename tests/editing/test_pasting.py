@@ -224,11 +224,13 @@ def test_a_swallowed_answer_gets_a_note(ending, capsys):
 
 
 @pytest.mark.tier("ci")
-def test_answers_are_listed_and_examples_are_flagged(capsys):
-    pasted = "services.web.calls[db].retries.attempts: 2\ndatastores.db.nodes: 7\n"
-    _, attempts, nodes, *_ = check(HEAD + WEB + pasted, capsys, "--fix")[1].splitlines()
+@pytest.mark.parametrize("format", ["text", "full", "json"])
+def test_answers_are_listed_and_examples_are_flagged_except_by_default(format, capsys):
+    FILE.write_text(f"{HEAD}{WEB}services.web.calls[db].retries.attempts: 2\ndatastores.db.nodes: 7\n")
+    main(["check", "--fix", "--format", format])
+    _, attempts, nodes, *_ = capsys.readouterr().err.splitlines()
     assert "attempts: 2" in attempts
-    assert "example" in attempts
+    assert ("example" in attempts) == (format != "text")
     assert nodes.strip() == "datastores.db.nodes: 7"
 
 
@@ -403,6 +405,7 @@ def test_own_lines_below_the_answers_stay(own, between):
         "Needs review: 1 place in the code to check since origin/main.",
         "Incomplete: 1 question.",
         "Missing information",
+        "Missing information (at least 2 more questions will follow)",
         "  How many nodes?",
         "  In the file archlint.yaml:",
         "note: compose.yaml: 2 services were not read",

@@ -31,11 +31,11 @@ lazy from archlint.editing.fingerprints import with_fingerprints
 lazy from archlint.editing.lines import diff_lines, difference
 
 
-def fix(request: Request) -> bool:
+def fix(request: Request, *, marks_examples: bool = False) -> bool:
     """Apply all fixes to the files, print what they record, move and remove, and return whether a file changed."""
     if request.stdin is not None:
         raise UsageError("--fix can't edit standard input; use --diff instead")
-    all_changes, messages, removals = _changes(request, "recorded")
+    all_changes, messages, removals = _changes(request, "recorded", marks_examples=marks_examples)
     changes = [(before, after) for before, after in all_changes if _is_on_disk(before)]
     skipped = {before.name for before, _ in all_changes} - {before.name for before, _ in changes}
     save_edits({after.name: _text_of(after) for _, after in changes})
@@ -51,9 +51,9 @@ def _is_on_disk(source: Source) -> bool:
     return DISK.is_file(source.name) and DISK.content(source.name) == source.content
 
 
-def show_difference(request: Request) -> int:
+def show_difference(request: Request, *, marks_examples: bool = False) -> int:
     """Print the diff that `--fix` would apply, and return the exit code: 1 if there is something to fix."""
-    changes, messages, _ = _changes(request, "would record")
+    changes, messages, _ = _changes(request, "would record", marks_examples=marks_examples)
     to_stderr("\n".join(line for _, line in messages))
     to_stdout("".join(difference(before.name, _text_of(before), _text_of(after)) for before, after in changes))
     return exit_codes.FINDINGS if changes else exit_codes.CLEAN
@@ -72,7 +72,9 @@ def fixable_errors(request: Request) -> int:
         return 0
 
 
-def _changes(request: Request, verb: str) -> tuple[list[tuple[Source, Source]], list[tuple[str, str]], list[Removal]]:
+def _changes(
+    request: Request, verb: str, *, marks_examples: bool
+) -> tuple[list[tuple[Source, Source]], list[tuple[str, str]], list[Removal]]:
     """Compute all fixes without writing them.
 
     Return the (before, after) pair of each changed file, the (file name, line) pairs to print, and the removals.
@@ -85,7 +87,8 @@ def _changes(request: Request, verb: str) -> tuple[list[tuple[Source, Source]], 
     before = fixer.sources
     messages = []
     for source, recording in fixer.record_answers().items():
-        messages += [(source.name, line) for line in describe_recording(recording, fixer.questions, verb)]
+        questions = fixer.questions if marks_examples else ()
+        messages += [(source.name, line) for line in describe_recording(recording, questions, verb)]
     fixer.clean_up()
     messages += [(note.file, without_credentials(f"note: {note.text}")) for note in fixer.notes]
     after = fixer.sources

@@ -15,7 +15,7 @@ from archlint.manifest.text.writing import flow
 
 
 def describe_recording(recording: Recording, questions: Sequence[Question], verb: str) -> Iterator[str]:
-    """Yield a line for each pasted answer. `questions` are those of the manifests without these answers."""
+    """Yield a line for each pasted answer. Those that equal the example of one of the `questions` are marked."""
     name = recording.document.name
     examples = set(unchanged_examples(recording, questions))
     if recording.recorded:

@@ -13,6 +13,13 @@ from archlint.importers.drafting.draft import Draft, Remark
 _UNFOLDED = 2
 _IDENTIFIER = re.compile(r"\w[-_./:@]\w|\d|[a-z][A-Z]")
 """Matches a name from the user's files that is no plain word, such as `orders-db` or `SealedSecret`."""
+_UNREAD_INPUT_KINDS = ("skipped ", "unread-location", "unread-ref", "refused-field")
+"""How the kinds of note start that may be the only word on a file or a value which wasn't read."""
+
+
+def is_detail(remark: Remark) -> bool:
+    """Return whether a note only says how one line was read. Others are about an option, a setting or a whole file."""
+    return remark.origin is not None and not remark.kind.startswith(_UNREAD_INPUT_KINDS)
 
 
 def fold_notes(remarks: Iterable[Remark], components: Collection[str]) -> list[Remark]:

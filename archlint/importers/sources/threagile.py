@@ -74,7 +74,7 @@ def _draft_model(model: Part, draft: Draft) -> None:
             )
     elements.state_calls()
     if model["includes"].value:
-        draft.note("skipped the files listed under `includes`", model["includes"].origin)
+        draft.note("skipped the files listed under `includes`", model["includes"].origin, kind="unread-location")
     for key, runtime in model["shared_runtimes"].items():
         _state_shared_runtime(runtime["id"].text() or key, runtime, elements)
 

@@ -104,7 +104,8 @@ def _coverage_lines(report: Report, options: RenderOptions, *, has_failed: bool)
     """Yield what the run didn't read or check, what it assumed, and its faults."""
     texts = [*system_caveat_lines(report), *unused_lines(report), *unchecked_file_lines(report, _REASONS_SHOWN)]
     if has_failed and report.inventory is not None:
-        texts += what_was_not_read(report.inventory, with_environments=bool(report.summary.no_verdict), step="")
+        has_no_verdict = bool(report.summary.no_verdict)
+        texts += what_was_not_read(report.inventory, with_environments=has_no_verdict, with_skipped=has_no_verdict)
     texts += (f"assumed: {assumption}" for assumption in report.assumptions)
     yield from _paragraphs(texts, options)
     faults = _paragraphs(list(map(fault_line, report.faults)), options)

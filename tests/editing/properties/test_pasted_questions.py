@@ -64,7 +64,7 @@ def assert_pasting_equals_set(manifest, lines, indent, capsys):
     FILE.write_bytes(manifest.encode())
     expected = findings(*(line.replace(": ", "=", 1) for line in lines))
     FILE.write_bytes((manifest + "".join(f"{indent}{line}\n" for line in lines)).encode())
-    main(["check", "--fix", "--quiet"])
+    main(["check", "--fix", "--quiet", "--format", "full"])
     listed = capsys.readouterr().err
     assert findings() == expected, (lines, listed)
     # Without indentation, a whole section is already in place.

@@ -112,6 +112,18 @@ def test_the_cache_keeps_the_classification(archlint, monkeypatch, tmp_path):
         assert "not needed for the verdict: Helm value web" in report
 
 
+def test_a_blocked_change_names_unneeded_and_skipped_files_only_in_full(archlint):
+    service = (
+        "services:\n  db: {image: 'postgres:17', volumes: ['data:/var/lib/postgresql/data']}\nvolumes: {data: {}}\n"
+    )
+    commit(chart(TOKEN) | {"compose.prod.yaml": service, "examples/compose.yaml": service})
+    write({"compose.prod.yaml": "services:\n  db: {image: 'postgres:17'}\n"})
+    for format, is_shown in (("text", False), ("markdown", False), ("full", True)):
+        result = archlint("gate", "HEAD", "--format", format)
+        assert result.code == 1
+        assert ("Skipped" in result.out, "not needed" in result.out) == (is_shown, is_shown)
+
+
 @pytest.mark.parametrize(
     "given", ["web/missing.yaml", "web/values-extra.yaml", "../given.yaml", "../prod-secrets.yaml"]
 )

@@ -83,10 +83,11 @@ def test_the_same_note_on_a_second_component_is_new(shown):
     assert shown(*GATE, "--allow-new-ignores") == ["a.archlint.yaml:5 +0"]
 
 
-def test_the_screen_starts_with_notes_on_no_line_also_from_the_cache(shown):
+def test_an_audit_shows_notes_on_lines_only_in_full_also_from_the_cache(shown):
     write({"web.yaml": server("web"), "a.yaml": objects("A1", "A2", "A3", "Gadget"), "x.tfvars": ""})
     for _ in range(2):
-        assert shown("check", *FILES, "--select", "OPS093", "--var-file", "x.tfvars") == [" +0", "a.yaml:2 +2"]
+        assert shown("check", *FILES, "--select", "OPS093", "--var-file", "x.tfvars") == [" +0"]
+    assert "a.yaml:2 +2" in shown("check", "--from", "auto", ".", "--select", "OPS093", "--format", "full")
 
 
 @pytest.mark.needs("names")

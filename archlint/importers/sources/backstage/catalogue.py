@@ -143,4 +143,6 @@ def _files_of_location(part: Part, sources: Sources, draft: Draft) -> Iterator[S
         except SourceError as error:
             draft.note(f"skipped the location `{path}` ({error})", target.origin, kind="unread-location")
     if unsupported_targets:
-        draft.note("skipped locations that are remote or use wildcards", unsupported_targets[0].origin)
+        draft.note(
+            "skipped locations that are remote or use wildcards", unsupported_targets[0].origin, kind="unread-locations"
+        )
