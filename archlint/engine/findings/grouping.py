@@ -37,6 +37,11 @@ def similarity_key(finding: ReportedFinding) -> Hashable:
     return finding.selector, finding.severity, finding.fails_at_most, finding.cause, _without_subject(text, finding)
 
 
+def summary_key(finding: ReportedFinding) -> Hashable:
+    """Return a key that is equal for findings of one rule whose summaries differ only in their subject."""
+    return finding.selector, _without_subject(finding.summary or finding.message, finding)
+
+
 def kind_of_fix(finding: ReportedFinding) -> Hashable:
     """Return a key that is equal for findings of one rule whose first alternatives differ only in names."""
     advice = finding.alternatives[0].full_text if finding.alternatives else finding.hint

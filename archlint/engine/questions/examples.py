@@ -7,6 +7,7 @@ from msgspec.structs import replace
 
 from archlint.analysis.formulas.thresholds import round_down, round_up
 from archlint.engine.findings.answer_line import AnswerLine
+from archlint.engine.findings.results import AnswerThreshold
 from archlint.engine.questions.example_values import example_at, unit_of
 from archlint.knowledge.questions import EXAMPLE, FieldQuestion
 from archlint.manifest.field_paths import format_route
@@ -32,18 +33,16 @@ class Stake(Struct, frozen=True):
         """Return the question's wording with its example value on the safe side of the threshold."""
         return replace(words, example=self._safe_example(words.example))
 
-    def in_short(self, example: str) -> str:
-        """Return the threshold in the unit of the example and its effect, as a sentence; "" if there is none."""
-        if not self.least and not self.most:
-            return ""
-        return f"{self.threshold_in(unit_of(example))}, {self.effect}."
+    def threshold_for(self, example: str) -> AnswerThreshold | None:
+        """Return the threshold in the unit of the example, or None if there is none."""
+        return self.threshold_in(unit_of(example)) if self.least or self.most else None
 
-    def threshold_in(self, unit: str) -> str:
-        """Return the unsafe answers as the start of a sentence, such as "Below 120/s"."""
+    def threshold_in(self, unit: str) -> AnswerThreshold:
+        """Return the unsafe answers, such as those below 120/s, and their effect."""
         threshold = self.least or self.most or 0.0
         # The answer is per second, so don't let `show` convert a slow rate to per minute.
         value = f"{show(threshold)}/s" if unit == "/s" else show(threshold, unit)
-        return f"{'Below' if self.least else 'Above'} {value}"
+        return AnswerThreshold("Below" if self.least else "Above", value, self.effect)
 
     def _safe_example(self, example: str) -> str:
         """Return the example, moved if needed to stay a factor of `_MARGIN` on the safe side of the threshold."""

@@ -104,12 +104,9 @@ def _with_strictest_threshold(stake: Stake, starts: list[tuple[float, Raised]], 
     strictest = max if stake.least else min
     start, raised = strictest(starts, key=lambda pair: (pair[0], pair[1].check.code))
     stricter = replace(stake, least=start) if stake.least else replace(stake, most=start)
-    effect = _effect_of(raised) or stake.effect
-    return replace(
-        stricter,
-        effect=effect,
-        sentence=f"{stricter.threshold_in(unit)}, {effect} ({raised.check.code}). {stake.sentence}",
-    )
+    stricter = replace(stricter, effect=_effect_of(raised) or stake.effect)
+    warning = stricter.threshold_in(unit).sentence.removesuffix(".")
+    return replace(stricter, sentence=f"{warning} ({raised.check.code}). {stake.sentence}")
 
 
 def _effect_of(raised: Raised) -> str | None:

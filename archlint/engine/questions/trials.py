@@ -293,7 +293,9 @@ class AnswerTrials:
         question = question_at(system, path, words, reach, codes, len(candidate.paths))
         topic = ordinary_answers()[candidate.answer].topic
         risk = topic if topic in RISKS else ""
-        return replace(question, at_stake=stake.sentence, in_short=stake.in_short(words.example), risk=risk)
+        threshold = stake.threshold_for(words.example)
+        in_short = threshold.sentence if threshold else ""
+        return replace(question, at_stake=stake.sentence, in_short=in_short, threshold=threshold, risk=risk)
 
     def _causes(self, candidate: CandidateAnswer, outcomes: Outcomes) -> Iterator[tuple[Raised, Path]]:
         """Yield each new finding with the path of an answer that led to it, the worst first."""

@@ -26,6 +26,8 @@ lazy from archlint.production.naming import name_address
 
 _TARGET_CAUSE_PREFIX = "target."
 """Starts the causes that all callers of one dependency share. They pass from a repeat to its main finding."""
+_TIMEOUT_CAUSE = "call.timeout"
+"""The cause of all findings on one call's timeout. It passes to the main finding too, so they stay together."""
 _VALUE_CAUSE_PREFIX = "value."
 """Starts the causes that name a value which each component sets for itself, such as a runtime."""
 _SYSTEM_WIDE_FIELDS = frozenset({"failover.proven"})
@@ -113,6 +115,11 @@ def is_cause_of_target(cause: Cause) -> bool:
     return str(cause[-1]).startswith(_TARGET_CAUSE_PREFIX)
 
 
+def is_about_a_timeout(finding: ReportedFinding) -> bool:
+    """Return whether the timeout of the finding's call is among its causes."""
+    return any(cause[-1] == _TIMEOUT_CAUSE for cause in finding.causes)
+
+
 def shared_value(cause: Cause) -> str:
     """Return the text after `value.` for a cause that is a common value, such as a runtime, or otherwise ""."""
     name = str(cause[-1])
@@ -169,7 +176,7 @@ def merge_repeats(
     """Return the findings in their order, with each repeat moved into the worst finding of the same cause.
 
     Suppressed findings stay as they are. A repeat must share a cause with the finding that names it, not only with
-    another repeat: causes do not chain, except for the causes of a dependency.
+    another repeat: causes do not chain, except for those of a dependency and a call's timeout.
 
     A format that lists repeats itself passes `in_remarks`, to choose those that the remarks still name.
     """
@@ -218,13 +225,15 @@ def repeats_by_main_finding(findings: Sequence[ReportedFinding]) -> _Repeats:
     main_by_cause: dict[Cause, ReportedFinding] = {}
     repeats: _Repeats = {}
     for finding in candidates:
-        main_finding = next((main_by_cause[cause] for cause in finding.causes if cause in main_by_cause), None)
+        known_causes = (cause for cause in finding.causes if cause in main_by_cause)
+        closest_cause = min(known_causes, key=lambda cause: cause[-1] != _TIMEOUT_CAUSE, default=None)
+        main_finding = None if closest_cause is None else main_by_cause[closest_cause]
         if main_finding is None:
             main_by_cause.update(dict.fromkeys(finding.causes, finding))
         else:
             repeats.setdefault(id(main_finding), []).append(finding)
             for cause in finding.causes:
-                if is_cause_of_target(cause):
+                if is_cause_of_target(cause) or cause[-1] == _TIMEOUT_CAUSE:
                     main_by_cause.setdefault(cause, main_finding)
     return repeats
 

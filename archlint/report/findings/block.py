@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import groupby
+from operator import itemgetter
 
 from archlint.common.phrases import with_full_stop
 from archlint.manifest.text.problems import Place
@@ -12,7 +14,7 @@ from archlint.report.findings.one_line_findings import repeat_lines
 from archlint.report.style import paint, visible, wrapped
 lazy from archlint.engine.findings.results import ReportedFinding
 lazy from archlint.report import RenderOptions
-lazy from archlint.report.findings.fix_choices import CHOOSE_ONE, Choice, choices_of, shared_advice
+lazy from archlint.report.findings.fix_choices import Choice, choices_of, shared_advice
 lazy from archlint.report.findings.notes import grounds
 
 INDENT = "  "
@@ -41,22 +43,18 @@ def advice_lines(finding: ReportedFinding, options: RenderOptions, indent: str =
         yield from paragraph(text, options, "help", indent)
     if finding.remarks:
         yield from paragraph(" ".join(f"{remark}." for remark in finding.remarks), options, indent=indent)
-    for label, text in grounds(finding):
-        yield from paragraph(f"{label.capitalize()}: {text}.", options, "faint", indent)
+    for label, notes in groupby(grounds(finding), key=itemgetter(0)):
+        texts = "; ".join(text for _, text in notes)
+        yield from paragraph(f"{label.capitalize()}: {texts}.", options, "faint", indent)
     for evidence in finding.evidence:
         if evidence.is_refusal:
             yield from paragraph(f"This finding is {evidence.name} {evidence.text}.", options, indent=indent)
 
 
 def _fix_lines(choices: Sequence[Choice], options: RenderOptions, indent: str) -> Iterator[str]:
-    """Yield a single choice on the `Fix:` line, or several as a list. Each caution starts a line below its choice."""
-    marker = "Fix:"
-    if len(choices) > 1:
-        yield from paragraph(CHOOSE_ONE, options, "help", indent)
-        marker = "-"
-        indent = indent + INDENT
-    for choice in choices:
-        lines = wrapped(f"{marker} {choice.text}", options.columns, indent, indent + INDENT)
+    """Yield the first choice after `Fix:`, and each other after `Or:`. Each caution starts a line below its choice."""
+    for number, choice in enumerate(choices):
+        lines = wrapped(f"{'Or' if number else 'Fix'}: {choice.text}", options.columns, indent, indent + INDENT)
         yield from (paint(line, "help", options.color) for line in lines)
         yield from (paint(indent + INDENT * 2 + visible(line), "help", options.color) for line in choice.snippet)
         for precaution in choice.precautions:

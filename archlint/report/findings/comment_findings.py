@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.common.phrases import counted, listed, with_full_stop
 from archlint.engine.findings.grouping import kind_of_fix
 from archlint.report.findings.comment_text import Writer, bullets, code_of, cut, first_that_fit, size_of
 from archlint.report.findings.fix_choices import CHOOSE_ONE, choices_of, shared_advice
-from archlint.report.findings.folding import Fold, fold_repeats, subjects_by_place
+from archlint.report.findings.folding import (
+    Fold,
+    fold_repeats,
+    repeats_of_timeouts,
+    same_cause_sentence,
+    subjects_by_place,
+)
 from archlint.report.findings.notes import calculation
 lazy from archlint.engine.findings.needed_ignores import NeededIgnore
-lazy from archlint.engine.findings.results import Report, ReportedFinding
+lazy from archlint.engine.findings.results import RelatedPlace, Report, ReportedFinding
 
 _ROOM_FOR_WHOLE_FINDINGS = 20_000
 _ROOM_FOR_CAUSES = 1_000
@@ -93,6 +99,8 @@ class Findings:
             rule = self._writer.text(f"{repeat.selector} ({repeat.severity.label})")
             places = self._named_places([repeat, *fold.others])
             items.append(f"Also {rule} at {places}: {self._writer.text(text)}")
+        if sentence := same_cause_sentence(repeats_of_timeouts([group.finding, *group.others], shows_fixes=True)):
+            items.append(self._writer.text(sentence))
         return cut(_ROOM_FOR_REPEATS, items)
 
     def _title(self, finding: ReportedFinding) -> str:
@@ -140,7 +148,7 @@ class Findings:
         # The finding itself names its repeats.
         named = {(repeat.file, repeat.place) for repeat in (*finding.repeats, *group.others)}
         related = (other for other in finding.related if (other.file, other.place) not in named)
-        items += (text(f"related: {other.message} ({other.file}:{other.place.line})") for other in related)
+        items += map(text, _related_items(related))
         if finding.source is not None:
             items.append(text(f"source: {finding.source.text}"))
         if finding.url:
@@ -149,6 +157,15 @@ class Findings:
             title = f"**{text(finding.selector)}** {text(finding.name)} at {self._place(finding)}"
             route = f" {code_of(finding.path)}" if finding.path else ""
             yield f"{title}{route}\n{bullets(items)}"
+
+
+def _related_items(related: Iterable[RelatedPlace]) -> Iterator[str]:
+    """Yield an item for each distinct message of the related places, with all the lines that it is about."""
+    places_by_message: dict[str, dict[str, None]] = {}
+    for other in related:
+        places_by_message.setdefault(other.message, {})[f"{other.file}:{other.place.line}"] = None
+    for message, places in places_by_message.items():
+        yield f"related: {message} ({', '.join(places)})"
 
 
 def _single_line_ignore(finding: ReportedFinding) -> NeededIgnore | None:

@@ -15,16 +15,25 @@ from archlint.engine.exit_codes import fails_run
 from archlint.engine.findings.grouping import similarity_key
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.priority import by_urgency, is_data_loss, kind_of_harm
+from archlint.engine.reporting.causes import is_about_a_timeout
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.manifest.grammar import decimal
 from archlint.plugin import INFO, Trait
 from archlint.report.findings.core_risks import worst_core_risks
 from archlint.report.findings.edit_fixes import BlockFixes, Item, acceptance_items, is_worse
-from archlint.report.findings.folding import MOST_PLACES, Fold, affected_sentences, needed_remarks, subject_of
-from archlint.report.findings.ranking import UNKNOWN_TECHNOLOGY
+from archlint.report.findings.folding import (
+    MOST_PLACES,
+    Fold,
+    affected_sentences,
+    first_values,
+    needed_remarks,
+    split_by_fix,
+    subject_of,
+)
+from archlint.report.findings.ranking import UNKNOWN_TECHNOLOGY, worst_of_each_check
 from archlint.report.verdict import verdict_of
 lazy from archlint.engine.findings.listed_edits import WrittenEdit
-lazy from archlint.engine.findings.results import Caution, Report, ReportedFinding
+lazy from archlint.engine.findings.results import AdvisedValue, Caution, Report, ReportedFinding
 
 _BLOCKED = "Blocked"
 _RISK = "Risk"
@@ -115,6 +124,7 @@ class _Layout:
         self._fail_on = "warning" if fail_on == "never" else fail_on
         self._label = _RISK if fail_on == "never" else _BLOCKED
         self._of_changes = report.codes_visiting(*CHANGE_SUBJECTS)
+        self._places_of_fixes: dict[frozenset[AdvisedValue], tuple[str, int]] = {}
 
     def _blocks(self, finding: ReportedFinding) -> bool:
         return fails_run(finding, self._fail_on)
@@ -194,8 +204,10 @@ class _Layout:
     ) -> Iterator[Item]:
         """Yield what follows the heading of a blocked edit, starting with the lead's message."""
         blocking = list(filter(self._blocks, findings))
-        lead, *others = _fold_similar(blocking)
+        lead, *folds = _fold_similar(blocking)
         fixes = BlockFixes(self._report, blocking, edits, place[0], cautions)
+        _, of_timeouts = split_by_fix([lead.finding], [fold.finding for fold in folds], shows_fixes=not fixes.reverts)
+        others = [fold for fold in folds if not any(fold.finding is finding for finding in of_timeouts)]
         message = f"{_in_one_unit(lead.finding.message)} [{lead.finding.code}]"
         if is_worse(lead.finding):
             message = f"This existing risk gets worse. {message}"
@@ -210,13 +222,27 @@ class _Layout:
         for fold in others:
             yield Item(f"Also: {_with_caveats(self._in_short(fold.finding), fold, [fold.finding.assumes])}")
             yield from fixes.of_other(fold.finding)
+        if of_timeouts:
+            # Every check that the suggested ignore names is among them.
+            risks = map(self._in_short, worst_of_each_check(of_timeouts))
+            yield Item(f"Same cause: {with_full_stop('; '.join(risks))}")
         if not_blocking := [finding for finding in findings if not self._blocks(finding)]:
             yield Item(f"Also, not blocking: {self._in_one_sentence(not_blocking)}")
         if fixes.reverts:
-            yield from (*caution_items, *fixes.of_lead())
+            yield from (*caution_items, *self._revert_and_other_fix(lead.finding, fixes, place))
         yield from map(Item, dict.fromkeys((*_ways_out(blocking), *_refusals(blocking))))
         yield from fixes.acceptance_of_code()
         yield from acceptance_items(blocking, place)
+
+    def _revert_and_other_fix(self, lead: ReportedFinding, fixes: BlockFixes, place: tuple[str, int]) -> list[Item]:
+        """Return the lead's fixes. Timeouts that an earlier block advises are not listed again."""
+        revert, *others = fixes.of_lead()
+        values = frozenset(first_values(lead)) if fixes.offers_first_fix and is_about_a_timeout(lead) else frozenset()
+        first_place = self._places_of_fixes.setdefault(values, place) if values else place
+        if first_place == place:
+            return [revert, *others]
+        file, line = first_place
+        return [revert, Item(f"Or make the changes listed for {file}:{line}.", "help", is_nested=True)]
 
     def _in_short(self, finding: ReportedFinding) -> str:
         """Return a finding's summary and code, or its message if only that says what happens."""

@@ -61,6 +61,7 @@ class BlockFixes:
         self._offered: set[Hashable] = {kind_of_fix(lead)}
         self.reverts = self._can_revert()
         self._choices = self._first_choices()
+        self.offers_first_fix = bool(self._choices) and self._choices[:1] == _without_reverts(lead)[:1]
         self.offers_choice = self.reverts + len(self._choices) > 1
 
     def _can_revert(self) -> bool:

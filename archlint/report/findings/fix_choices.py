@@ -9,7 +9,7 @@ from archlint.fix import Precaution, distinct_precautions, join_alternatives, wi
 lazy from archlint.engine.findings.results import ReportedAlternative, ReportedFinding
 
 CHOOSE_ONE = "Fix: (choose one)"
-"""It starts like a single fix, so searching a log for `Fix:` finds both."""
+"""In a comment. It starts like a single fix, so searching a log for `Fix:` finds both."""
 
 
 class Choice(Struct, frozen=True):

@@ -8,15 +8,20 @@ from collections.abc import Callable, Container, Hashable, Iterable, Sequence
 from msgspec import Struct
 from msgspec.structs import replace
 
-from archlint.common.phrases import first_few, listed
+from archlint.common.phrases import abridged, first_few, listed
 from archlint.engine.findings.grouping import cause_key, kind_of_fix, similarity_key
-from archlint.engine.reporting.causes import distinct_findings, is_source_line_cause, shared_value_cause
-from archlint.manifest.field_paths import item_of
+from archlint.engine.reporting.causes import (
+    distinct_findings,
+    is_about_a_timeout,
+    is_source_line_cause,
+    shared_value_cause,
+)
+from archlint.manifest.field_paths import item_of, item_route
 from archlint.manifest.models import EDGE_KEYS
 from archlint.report.findings.ranking import rank_findings, split_manifest_errors
 from archlint.report.style import visible
 from archlint.system.naming import name_flows
-lazy from archlint.engine.findings.results import RelatedPlace, ReportedFinding
+lazy from archlint.engine.findings.results import AdvisedValue, RelatedPlace, ReportedFinding
 
 LARGEST_UNFOLDED = 10
 PLACES_SHOWN = 5
@@ -61,6 +66,14 @@ def subject_of(finding: ReportedFinding, *, is_quoted: bool = False) -> str:
     return visible(arrow.join(f"'{name}'" if is_quoted else name for name in names))
 
 
+def subject_beside(finding: ReportedFinding, first: ReportedFinding) -> str:
+    """Return the subject of a finding, without the component of a call if `first` has named it."""
+    link = item_of(finding.path, EDGE_KEYS)
+    if link is None or finding.component != first.component:
+        return subject_of(finding)
+    return visible(_short_name(link.name))
+
+
 def _short_name(name: str) -> str:
     """Return `orders` for `orders/orders`, because an imported queue is a broker with one topic of the same name."""
     broker, _, topic = name.partition("/")
@@ -74,13 +87,32 @@ def named_place(finding: ReportedFinding) -> str:
 
 
 def subjects_by_place(
-    findings: Iterable[ReportedFinding], place: Callable[[ReportedFinding], str] = place_of
+    findings: Iterable[ReportedFinding],
+    place: Callable[[ReportedFinding], str] = place_of,
+    subject: Callable[[ReportedFinding], str] = subject_of,
 ) -> dict[str, str]:
     """Return each place once with its subjects, such as `api, web` for a default that both use."""
     subjects: dict[str, list[str]] = {}
     for finding in findings:
-        subjects.setdefault(place(finding), []).append(subject_of(finding))
+        subjects.setdefault(place(finding), []).append(subject(finding))
     return {text: first_few(list(dict.fromkeys(filter(None, names))), PLACES_SHOWN) for text, names in subjects.items()}
+
+
+def lines_of(
+    findings: Iterable[ReportedFinding],
+    subject: Callable[[ReportedFinding], str] = lambda _: "",
+    most: int = MOST_PLACES,
+) -> str:
+    """Return the findings' lines with each file named once, such as `shop.yaml:3 (db), 9 (cache)`."""
+    by_file: dict[str, list[ReportedFinding]] = {}
+    for finding in findings:
+        by_file.setdefault(finding.file, []).append(finding)
+    places = []
+    for file, in_file in by_file.items():
+        subjects = subjects_by_place(in_file, lambda finding: str(finding.place.line), subject)
+        first, *others = (f"{line} ({names})" if names else line for line, names in subjects.items())
+        places += [f"{visible(file)}:{first}", *others]
+    return abridged(places, most)
 
 
 def fold_findings(findings: Iterable[ReportedFinding]) -> tuple[Fold, ...]:
@@ -158,7 +190,7 @@ def _with_others(fold: Fold) -> ReportedFinding:
 def fold_repeats(fold: Fold) -> list[Fold]:
     """Return the repeats that may need their own fix. Those that differ only in names are one fold if `fold` is one."""
     groups: defaultdict[Hashable, list[ReportedFinding]] = defaultdict(list)
-    for repeat in separate_repeats([fold.finding, *fold.others]):
+    for repeat in separate_repeats([fold.finding, *fold.others], shows_fixes=True):
         groups[similarity_key(repeat) if fold.others else id(repeat)].append(repeat)
     return [Fold(first, tuple(others)) for first, *others in groups.values()]
 
@@ -172,8 +204,70 @@ def one_fix_resolves(finding: ReportedFinding, repeat: ReportedFinding) -> bool:
     return (is_same_place or shares_line) and kind_of_fix(repeat) == kind_of_fix(finding)
 
 
-def separate_repeats(findings: Sequence[ReportedFinding]) -> list[ReportedFinding]:
-    """Return the repeats that may need a fix of their own, the most severe first.
+def separate_repeats(findings: Sequence[ReportedFinding], *, shows_fixes: bool = False) -> list[ReportedFinding]:
+    """Return the repeats that may need a fix of their own, the most severe first."""
+    separate, _ = split_by_fix(findings, _unnamed_repeats(findings), shows_fixes=shows_fixes)
+    return separate
+
+
+def repeats_of_timeouts(findings: Sequence[ReportedFinding], *, shows_fixes: bool = False) -> list[ReportedFinding]:
+    """Return the repeats whose timeout is set by the fix of the findings, or of one of their separate repeats."""
+    _, of_timeouts = split_by_fix(findings, _unnamed_repeats(findings), shows_fixes=shows_fixes)
+    return of_timeouts
+
+
+def same_cause_sentence(repeats: Iterable[ReportedFinding]) -> str:
+    """Return the sentence that names only the rules and lines of these repeats, or "" if there are none."""
+    by_rule: dict[str, list[ReportedFinding]] = {}
+    for repeat in sorted(repeats, key=lambda repeat: (repeat.file, repeat.place)):
+        by_rule.setdefault(repeat.selector, []).append(repeat)
+    rules_by_lines: dict[str, list[str]] = {}
+    for selector, of_rule in by_rule.items():
+        rules_by_lines.setdefault(lines_of(of_rule), []).append(selector)
+    parts = [f"{listed(rules)} at {lines}" for lines, rules in rules_by_lines.items()]
+    return f"Same cause: {'; '.join(parts)}." if parts else ""
+
+
+def split_by_fix(
+    shown: Iterable[ReportedFinding], others: Sequence[ReportedFinding], *, shows_fixes: bool
+) -> tuple[list[ReportedFinding], list[ReportedFinding]]:
+    """Return the `others` that need their own line, and those on a timeout that an earlier finding's fix sets.
+
+    If the report `shows_fixes` of the others, one that needs a further change, such as a bulkhead, keeps its line.
+    """
+    if not any(map(is_about_a_timeout, others)):
+        return list(others), []
+    advised = {value for finding in shown for value in first_values(finding)}
+    separate = []
+    of_timeouts = []
+    for finding in others:
+        if is_about_a_timeout(finding) and _is_fixed_by(finding, advised, needs_whole_fix=shows_fixes):
+            of_timeouts.append(finding)
+        else:
+            separate.append(finding)
+            advised.update(first_values(finding))
+    return separate, of_timeouts
+
+
+def _is_fixed_by(finding: ReportedFinding, advised: set[AdvisedValue], *, needs_whole_fix: bool) -> bool:
+    """Return whether the values include the finding's fix for its call, or if that is enough, the call's timeout."""
+    call = item_route(finding.path)
+    values = first_values(finding)
+    # A fix also changes neighbouring calls, which have findings of their own if they matter.
+    own_values = [value for value in values if item_route(value.path) == call] or values
+    if own_values and advised.issuperset(own_values):
+        return True
+    return not needs_whole_fix and any(value.path == f"{call}.timeout" for value in advised)
+
+
+def first_values(finding: ReportedFinding) -> list[AdvisedValue]:
+    """Return the values of the finding's first fix that isn't a revert."""
+    first = next((alternative for alternative in finding.alternatives if not alternative.is_revert), None)
+    return [replace(value, is_named=False) for value in first.values] if first else []
+
+
+def _unnamed_repeats(findings: Sequence[ReportedFinding]) -> list[ReportedFinding]:
+    """Return the repeats that no remark of their finding names, the most severe first.
 
     Within a severity, each new kind of fix comes first, so that a shortened list still has it.
     """

@@ -8,9 +8,10 @@ from archlint.common.phrases import with_full_stop
 from archlint.engine.reporting.causes import MAX_RELATED_REPEATS, place_of_repeat
 from archlint.report.findings.block import INDENT, advice_lines, finding_lines, paragraph
 from archlint.report.findings.excerpt import Sources
-from archlint.report.findings.folding import Fold, fold_worst_first, place_of, separate_repeats
+from archlint.report.findings.folding import Fold, fold_worst_first, place_of, repeats_of_timeouts, separate_repeats
 from archlint.report.findings.notes import clearing_values
 from archlint.report.findings.one_line_findings import repeat_lines
+from archlint.report.findings.ranking import worst_of_each_check
 from archlint.report.footer import footer
 from archlint.report.inventory import rule_lines
 from archlint.report.style import display_width, visible, wrapped, wrapped_line
@@ -85,6 +86,12 @@ def _evidence(finding: ReportedFinding, options: RenderOptions) -> Iterator[str]
 
 
 def _related_places(finding: ReportedFinding) -> list[str]:
-    """Return the related places, except those of repeats that get their own lines."""
-    listed = {place_of_repeat(repeat, finding) for repeat in separate_repeats([finding])}
-    return [f"{other.message} ({place_of(other)})" for other in finding.related if other not in listed]
+    """Return the related places, except those of repeats that get their own lines or add nothing."""
+    with_same_fix = repeats_of_timeouts([finding], shows_fixes=True)
+    separate = separate_repeats([finding], shows_fixes=True)
+    listed = {place_of_repeat(repeat, finding) for repeat in (*separate, *with_same_fix)}
+    places = [f"{other.message} ({place_of(other)})" for other in finding.related if other not in listed]
+    # A line names all repeats with the same fix, so one message for each further check is enough.
+    further = worst_of_each_check(repeat for repeat in with_same_fix if repeat.code != finding.code)
+    places += (f"{repeat.code}, same cause: {repeat.full_message} ({place_of(repeat)})" for repeat in further)
+    return list(dict.fromkeys(places))

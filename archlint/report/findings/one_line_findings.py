@@ -3,17 +3,24 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from functools import partial
+
+from msgspec.structs import replace
 
 from archlint.common.phrases import first_few
+from archlint.engine.findings.grouping import summary_key
 from archlint.plugin import INFO, Severity
 from archlint.report.findings.folding import (
     MOST_PLACES,
     Fold,
     advice_mark,
-    fold_repeats,
+    lines_of,
     place_of,
+    repeats_of_timeouts,
+    same_cause_sentence,
     separate_repeats,
+    subject_beside,
     subject_of,
     subjects_by_place,
 )
@@ -33,7 +40,7 @@ _FEWEST_REPEAT_LINES = 3
 def short_lines(findings: Sequence[ReportedFinding], options: RenderOptions) -> Iterator[str]:
     """Yield a summary line for each ranked finding, followed by any repeats and advice on suppressing it."""
     is_crowded = sum(1 + len(finding.repeats) for finding in findings if finding.severity > INFO) > MOST_LISTED
-    for first, *others in _groups(findings):
+    for first, *others in _groups(_told_apart(findings)):
         yield from _entry(first, sum(1 + len(other.similar) for other in others), options)
         limit = _FEWEST_REPEAT_LINES if is_crowded or first.severity == INFO else _MOST_REPEAT_LINES
         yield from repeat_lines([first, *others], _INDENT * 2, options, limit)
@@ -42,51 +49,81 @@ def short_lines(findings: Sequence[ReportedFinding], options: RenderOptions) -> 
             yield from (paint(line, "help", options.color) for line in lines)
 
 
+def _told_apart(findings: Sequence[ReportedFinding]) -> list[ReportedFinding]:
+    """Return the findings, without the summaries of those whose lines would otherwise be the same."""
+
+    def line_of(finding: ReportedFinding) -> Hashable:
+        return finding.file, finding.place, finding.selector, finding.summary
+
+    counts = Counter(map(line_of, findings))
+    return [replace(finding, summary="") if counts[line_of(finding)] > 1 else finding for finding in findings]
+
+
 def repeat_lines(
     findings: Sequence[ReportedFinding],
     indent: str,
     options: RenderOptions,
     limit: int = _MOST_REPEAT_LINES,
-    details: Callable[[ReportedFinding], Iterable[str]] = lambda _: (),
+    details: Callable[[ReportedFinding], Iterable[str]] | None = None,
 ) -> Iterator[str]:
     """Yield the other places of the first finding's mistake, then a line for each repeat that may need its own fix.
 
-    Above the limit, the last line counts the rest.
+    Without `details`, repeats that read alike share a line. Above the limit, the last line counts the rest.
     """
     first = findings[0]
+    members = [member for finding in findings for member in (finding, *finding.similar)]
     # Every printed ignore must belong to a finding that is shown.
     shows_all = _needs_extra_ignores(findings)
     if first.similar:
-        yield from wrapped(f"Also at {_places(first.similar, shows_all)}.", options.columns, indent, indent + _INDENT)
-    repeats = _repeats(findings)
-    shown = repeats if shows_all or len(repeats) <= limit else repeats[: limit - 1]
+        places = _places(first.similar, first, shows_all)
+        yield from wrapped(f"Also at {places}.", options.columns, indent, indent + _INDENT)
+    shows_fixes = details is not None
+    repeats = separate_repeats(members, shows_fixes=shows_fixes)
+    folds = [Fold(repeat) for repeat in repeats] if shows_fixes else _fold_alike(repeats)
+    shown = folds if shows_all or len(folds) <= limit else folds[: limit - 1]
     summaries = Counter(map(_in_short, (first, *(fold.finding for fold in shown))))
     for fold in shown:
-        repeat = fold.finding
-        summary = _in_short(repeat)
-        if summaries[summary] > 1 and (subject := subject_of(repeat)):
-            summary += f" ({subject})"
-        severity = "" if repeat.severity == first.severity else f" ({repeat.severity.label})"
-        text = f"Also {repeat.selector}{severity} at {repeat.file}:{repeat.place.line}: {summary}"
-        if fold.others:
-            text += f", and the same at {_places(fold.others, shows_all)}"
+        text = _repeat_text(fold, first, is_ambiguous=summaries[_in_short(fold.finding)] > 1)
         yield from wrapped(text, options.columns, indent, indent + _INDENT)
-        yield from details(repeat)
-    if rest := sum(1 + len(fold.others) for fold in repeats[len(shown) :]):
+        yield from details(fold.finding) if details else ()
+    if rest := sum(1 + len(fold.others) for fold in folds[len(shown) :]):
         yield f"{indent}Also {rest:,} more (`--format json` lists all)"
+    if sentence := same_cause_sentence(repeats_of_timeouts(members, shows_fixes=shows_fixes)):
+        yield from wrapped(sentence, options.columns, indent, indent + _INDENT)
 
 
-def _repeats(findings: Sequence[ReportedFinding]) -> list[Fold]:
-    """Return the repeats of the findings that share an entry, and of those that are similar to them."""
-    first, *others = [member for finding in findings for member in (finding, *finding.similar)]
-    if first.similar:
-        return fold_repeats(Fold(first, tuple(others)))
-    return [Fold(repeat) for repeat in separate_repeats([first, *others])]
+def _fold_alike(repeats: Iterable[ReportedFinding]) -> list[Fold]:
+    """Return the repeats in their order. Those of one severity whose summaries differ only in names are one fold."""
+    groups: defaultdict[Hashable, list[ReportedFinding]] = defaultdict(list)
+    for repeat in repeats:
+        groups[summary_key(repeat), repeat.severity].append(repeat)
+    return [Fold(first, tuple(others)) for first, *others in groups.values()]
 
 
-def _places(findings: Sequence[ReportedFinding], shows_all: bool) -> str:
-    """Return the places of the findings with their subjects. Above the limit, the rest are counted."""
-    places = [f"{place} ({names})" if names else place for place, names in subjects_by_place(findings).items()]
+def _repeat_text(fold: Fold, first: ReportedFinding, *, is_ambiguous: bool) -> str:
+    """Return the line for repeats of `first` that read alike. `is_ambiguous` means that another has their summary."""
+    repeat = fold.finding
+    members = (repeat, *fold.others)
+    summary = _in_short(repeat)
+    severity = "" if repeat.severity == first.severity else f" ({repeat.severity.label})"
+    start = f"Also {repeat.selector}{severity} at"
+    if fold.others and summary_key(repeat) == summary_key(first):
+        return f"{start} {lines_of(members, partial(subject_beside, first=first))}"
+    if any(_in_short(other) != summary for other in fold.others):
+        others = lines_of(fold.others, partial(subject_beside, first=repeat))
+        return f"{start} {lines_of([repeat])}: {summary}, and the same at {others}"
+    if is_ambiguous and not fold.others and (subject := subject_of(repeat)):
+        summary += f" ({subject})"
+    return f"{start} {lines_of(members)}: {summary}"
+
+
+def _places(findings: Sequence[ReportedFinding], first: ReportedFinding, shows_all: bool) -> str:
+    """Return the places of the findings that are like `first`, with their subjects. The last are only counted."""
+    subject = partial(subject_beside, first=first)
+    if first.severity == INFO and not shows_all and len(findings) > _FEWEST_REPEAT_LINES:
+        return lines_of(findings, subject, most=_FEWEST_REPEAT_LINES)
+    subjects = subjects_by_place(findings, subject=subject)
+    places = [f"{place} ({names})" if names else place for place, names in subjects.items()]
     if shows_all or len(places) <= MOST_PLACES:
         return ", ".join(places)
     return f"{first_few(places, MOST_PLACES)} (`--format json` lists all)"

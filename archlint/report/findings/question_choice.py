@@ -6,6 +6,7 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 
 from msgspec import Struct
 
+from archlint.common.phrases import listed
 from archlint.engine.questions.ranking import rounds_of
 from archlint.knowledge.questions import shared_questions
 from archlint.manifest.field_paths import component_of, field_of, parent_of
@@ -18,7 +19,7 @@ MOST_QUESTIONS = 12
 FEWEST_QUESTIONS = 5
 """So many are asked, however much room the findings take."""
 _QUESTION_SIZE = 2
-"""The room for a question's text and the blank line after it."""
+"""The room for a question's text and the note that may follow it."""
 _FEWEST_ANSWERS = 4
 _MOST_ANSWERS = 15
 """The range of the limit on one question's answer lines."""
@@ -29,14 +30,12 @@ class ShownQuestions(Struct, frozen=True):
     """The questions of a screen. Each of the `groups` is asked as one question, with up to `most_answers` lines.
 
     `left` counts the groups that are known not to fit. `waits_for_fix` means that findings hold back a question.
-    `overflows` means that the questions need more room than the findings leave.
     """
 
     groups: Sequence[Sequence[Question]] = ()
     most_answers: int = _MOST_ANSWERS
     left: int = 0
     waits_for_fix: bool = False
-    overflows: bool = False
 
     @property
     def questions(self) -> list[Question]:
@@ -67,14 +66,7 @@ def choose_questions(report: Report, room: int = ROOM) -> ShownQuestions:
         if fitting_count < len(groups):  # the screen is full, so don't spend trials on another round
             break
     shown = groups[:fitting_count]
-    answers_per_question = _answer_limit(shown, room)
-    return ShownQuestions(
-        shown,
-        answers_per_question,
-        len(groups) - fitting_count,
-        waits_for_fix,
-        overflows=_size(shown, answers_per_question) > room,
-    )
+    return ShownQuestions(shown, _answer_limit(shown, room), len(groups) - fitting_count, waits_for_fix)
 
 
 def grouped(questions: Iterable[Question]) -> list[list[Question]]:
@@ -85,6 +77,17 @@ def grouped(questions: Iterable[Question]) -> list[list[Question]]:
         key = shared.kinds if shared else (question.system, question.path)
         groups.setdefault(key, []).append(question)
     return list(groups.values())
+
+
+def joined_thresholds(group: Sequence[Question]) -> str:
+    """Return one sentence for a few questions that differ only in their threshold's value, or "" for any others."""
+    thresholds = [question.threshold for question in group if question.threshold is not None]
+    if len(thresholds) < len(group) or len(group) > _FEWEST_ANSWERS or len(set(thresholds)) < 2:
+        return ""
+    first = thresholds[0]
+    if any((threshold.side, threshold.effect) != (first.side, first.effect) for threshold in thresholds):
+        return ""
+    return f"{first.side} {listed([threshold.value for threshold in thresholds])} respectively, {first.effect}."
 
 
 def _fitting_count(groups: Sequence[Sequence[Question]], room: int) -> int:

@@ -16,12 +16,12 @@ LESS_LIKELY_LEFT = (
 AFTER_FINDINGS = "Questions may follow once these findings are fixed or suppressed."
 
 
-def line_after_questions(left: int) -> str:
+def questions_to_follow(left: int) -> str:
     """Return what to expect after the questions on the screen. `left` counts those known not to fit on it."""
     if not left:
-        return "Your answers may raise more questions."
+        return "your answers may raise more questions"
     noun = "question" if left == 1 else "questions"
-    return f"At least {left:,} more {noun} will follow."
+    return f"at least {left:,} more {noun} will follow"
 
 
 def line_without_questions(report: Report, *, waits_for_fix: bool) -> str:

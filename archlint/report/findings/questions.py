@@ -12,8 +12,8 @@ from archlint.engine.findings.results import LIVE_MANIFEST, Question, Report
 from archlint.files.discovery import STANDARD_INPUT
 from archlint.knowledge.questions import shared_questions
 from archlint.report.findings.block import INDENT, paragraph
-from archlint.report.findings.question_choice import ShownQuestions, grouped
-from archlint.report.findings.question_progress import deciding_questions, line_after_questions, line_without_questions
+from archlint.report.findings.question_choice import ShownQuestions, grouped, joined_thresholds
+from archlint.report.findings.question_progress import deciding_questions, line_without_questions, questions_to_follow
 from archlint.report.style import paint, visible, wrapped
 lazy from archlint.report import RenderOptions
 
@@ -47,16 +47,14 @@ def change_question_lines(report: Report, options: RenderOptions) -> list[str]:
 def _first_questions(report: Report, asked: ShownQuestions, options: RenderOptions) -> list[str]:
     """Return the section with the questions that fit on the screen, and how to answer them."""
     names_files = len(_manifests(report, asked.questions)) > 1
-    lines = [paint(_HEADING, "strong", options.color)]
+    heading = f"{_HEADING} ({questions_to_follow(asked.left)})"
+    lines = [paint(line, "strong", options.color) for line in wrapped(heading, options.columns, "", INDENT)]
     for group in asked.groups:
         lines += _entry(group[: asked.most_answers], options, names_files=names_files)
         if rest := group[asked.most_answers :]:
             comment = f"{_ANSWER_INDENT}# {counted(len(rest), 'more line')} (`--show-unknown` lists all)"
             lines.append(paint(comment, "faint", options.color))
-        if not asked.overflows or group is asked.groups[-1]:
-            lines.append("")
-    ending = f"{how_to_answer(report, asked.questions, options)} {line_after_questions(asked.left)}"
-    return [*lines, *paragraph(ending, options), ""]
+    return [*lines, *paragraph(how_to_answer(report, asked.questions, options), options), ""]
 
 
 def _all_questions(report: Report, asked: ShownQuestions, options: RenderOptions) -> list[str]:
@@ -79,7 +77,8 @@ def _all_questions(report: Report, asked: ShownQuestions, options: RenderOptions
 def _entry(group: Sequence[Question], options: RenderOptions, *, names_files: bool) -> Iterator[str]:
     """Yield one question and its answer lines. A note that doesn't hold for all lines becomes a comment."""
     first = group[0]
-    notes = [_notes(question, options) for question in group]
+    thresholds = "" if options.show_unknown else joined_thresholds(group)
+    notes = [_notes(replace(question, in_short=thresholds or question.in_short), options) for question in group]
     common = [note for note in notes[0] if all(note in others for others in notes)]
     text = first.on_its_own if len(group) == 1 else shared_questions()[first.kind].text
     yield from _text_lines([text, *common], options)
@@ -139,4 +138,4 @@ def how_to_answer(report: Report, questions: Sequence[Question], options: Render
     elif len(_manifests(report, questions)) > 1:
         place = "their files"
     command = shlex.join(("archlint", "check", "--fix", *arguments))
-    return f"Paste these lines at the end of {place}, put in your own values, and run `{command}`."
+    return f"Paste these lines at the end of {place}, edit the values, and run `{command}`."

@@ -113,22 +113,17 @@ def _share_screen(
     # With this many findings, questions would only distract, and choosing them is slow.
     is_crowded = sum(_is_urgent(finding, options) for finding in ranked) > MOST_LISTED
     asked = ShownQuestions(waits_for_fix=True) if is_crowded else choose_questions(report, room - usual.size)
-    selection = _fitting(preferred, usual, room - asked.size, options)
+    selection = _fitting(preferred, usual, room - asked.size)
     if selection is None:
         selection = _select(report, ranked, most_whole=1, options=options)
     return _finding_lines(selection, sources, options), question_lines(report, asked, options)
 
 
-def _fitting(longer: _Selection, usual: _Selection, room: int, options: RenderOptions) -> _Selection | None:
-    """Return `longer` if it fits in `room` lines, otherwise `usual` if it nearly fits, or None.
-
-    `usual` may have any size if all the findings that it shows in full fail the run.
-    """
+def _fitting(longer: _Selection, usual: _Selection, room: int) -> _Selection | None:
+    """Return `longer` if it fits in `room` lines, otherwise `usual` if it nearly fits, or None."""
     if longer.size <= room:
         return longer
-    if usual.size <= room + _MOST_OVERFLOW or all(fails_run(finding, options.fail_on) for finding in usual.whole):
-        return usual
-    return None
+    return usual if usual.size <= room + _MOST_OVERFLOW else None
 
 
 def _size_of_other_parts(report: Report, errors: Sequence[ReportedFinding], unproven: int) -> int:
@@ -158,21 +153,17 @@ def _finding_lines(selection: _Selection, sources: Sources, options: RenderOptio
     listed = selection.listed
     lines = [line for finding in whole for line in block(finding, sources, options)]
     if listed and not options.quiet:
-        heading = f"{'Other findings' if whole else 'For information'} (`--format full` shows all, with fixes)"
+        heading = (
+            f"{'Other findings' if whole else 'For information'} "
+            f"(`--format full` shows all, with fixes; `archlint explain {listed[0].code}` says more)"
+        )
         lines += [paint(line, "strong", options.color) for line in wrapped(heading, options.columns, "", "  ")]
     if listed:
-        lines += short_lines(listed, options)
-        lines += [*_hint(f"Run `archlint explain {listed[0].code}` to learn about a check.", options, "  "), ""]
+        lines += [*short_lines(listed, options), ""]
     elif whole and not options.quiet:
-        lines += [*_hint(f"For details, use `--format full` or `archlint explain {whole[0].code}`.", options), ""]
+        hint = f"For details, use `--format full` or `archlint explain {whole[0].code}`."
+        lines += [*(paint(line, "faint", options.color) for line in wrapped(hint, options.columns, "", "  ")), ""]
     return lines
-
-
-def _hint(text: str, options: RenderOptions, indent: str = "") -> list[str]:
-    """Return the text as faint lines, or nothing with `--quiet`."""
-    if options.quiet:
-        return []
-    return [paint(line, "faint", options.color) for line in wrapped(text, options.columns, indent, "  ")]
 
 
 def _is_urgent(finding: ReportedFinding, options: RenderOptions) -> bool:

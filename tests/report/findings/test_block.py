@@ -48,10 +48,10 @@ def blocks(report, format: str, columns: int = 100) -> list[list[str]]:
     ("texts", "expected"),
     [
         (["Do a."], ["  Fix: Do a."]),
-        (["Do a.", "do b.", "do c."], ["  Fix: (choose one)", "    - Do a.", "    - Do b.", "    - Do c."]),
-        (["Do a.", f"do {'b' * 190}."], ["  Fix: (choose one)", "    - Do a.", "    - Do", f"      {'b' * 190}."]),
+        (["Do a.", "do b.", "do c."], ["  Fix: Do a.", "  Or: Do b.", "  Or: Do c."]),
+        (["Do a.", f"do {'b' * 190}."], ["  Fix: Do a.", "  Or: Do", f"    {'b' * 190}."]),
         (["Set a, b", "c."], ["  Fix: Set a, b, or c."]),
-        (["Do a", "do b.", "do c."], ["  Fix: (choose one)", "    - Do a, or do b.", "    - Do c."]),
+        (["Do a", "do b.", "do c."], ["  Fix: Do a, or do b.", "  Or: Do c."]),
     ],
 )
 def test_each_alternative_has_its_own_line(make_finding, make_report, format, texts, expected):
@@ -67,11 +67,10 @@ def test_a_caution_stays_with_its_alternative_and_reverting_comes_last(make_find
     fix = [ReportedAlternative("Lower the pool."), ReportedAlternative("raise the limit.", precautions=(RESTART,))]
     report = make_report(make_finding(alternatives=fix, rollback="revert the edit.", hint="Ask the owner."))
     assert blocks(report, "text")[0][4:] == [
-        "  Fix: (choose one)",
-        "    - Lower the pool.",
-        "    - Raise the limit.",
-        "      Caution: this needs a restart.",
-        "    - Revert the edit.",
+        "  Fix: Lower the pool.",
+        "  Or: Raise the limit.",
+        "    Caution: this needs a restart.",
+        "  Or: Revert the edit.",
         "  Ask the owner.",
     ]
     comment = render(report, "markdown", RenderOptions())

@@ -48,6 +48,17 @@ def test_a_finding_that_is_not_whole_lists_its_repeats(make_finding, make_report
     assert re.findall(r"yaml:(\d+)", text) == ["1", "2", "3"]
 
 
+def test_repeats_that_read_alike_share_a_line(make_finding, make_report):
+    repeats = [
+        make_finding(code="ABC002", at=(line, 1, 2), message=f"{line}x", summary="is sent twice", causes=(("db",),))
+        for line in (2, 3, 4)
+    ]
+    report = make_report(make_finding(at=(1, 1, 2), causes=(("db",),), priority=20), *repeats)
+    (line,) = re.findall(r"Also .*", render(report, "text", RenderOptions()))
+    assert ":2, 3, 4: is sent twice" in line
+    assert render(report, "full", RenderOptions()).count("Also ") == 3
+
+
 def test_a_shortened_list_keeps_the_repeat_with_another_fix(make_finding, make_report):
     similar = [
         make_finding(at=(line, 1, 2), message=f"is sent {line} times", causes=(("db",),), hint="Add a key.")

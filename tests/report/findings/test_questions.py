@@ -7,7 +7,7 @@ import pytest
 from msgspec.structs import replace
 
 from archlint.engine.findings.answer_line import AnswerLine
-from archlint.engine.findings.results import Question
+from archlint.engine.findings.results import AnswerThreshold, Question
 from archlint.engine.questions.missing_users import ROLES
 from archlint.engine.questions.technologies import TECHNOLOGY
 from archlint.knowledge.questions import field_questions, shared_questions
@@ -45,6 +45,22 @@ def test_one_question_keeps_each_threshold_and_wraps_no_answer(make_report, seco
     text = screen(report, columns=30)
     assert text.count("?") == text.count("Above 1.") == 1
     assert f"    datastores.a.backup: 3{comments[0]}\n    datastores.b.backup: 3{comments[1]}\n" in text
+
+
+@pytest.mark.parametrize(
+    ("second", "is_joined"),
+    [
+        (AnswerThreshold("Above", "2GB", "it fills up"), True),
+        (AnswerThreshold("Below", "2GB", "it fills up"), False),
+        (AnswerThreshold("Above", "2GB", "it slows down"), False),
+    ],
+)
+def test_thresholds_with_one_effect_share_a_sentence(make_report, second, is_joined):
+    thresholds = {"a": AnswerThreshold("Above", "1GB", "it fills up"), "b": second}
+    questions = [question(name, in_short=limit.sentence, threshold=limit) for name, limit in thresholds.items()]
+    text = screen(make_report(questions=questions))
+    assert re.findall(r"\dGB", text) == ["1GB", "2GB"]
+    assert ("# " not in text) == is_joined
 
 
 def test_a_long_question_is_cut_and_displaces_no_other(make_report):
