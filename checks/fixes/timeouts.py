@@ -359,7 +359,7 @@ class TimeoutAdvice:
         return _with_own_work(_total_time(plan.timeouts, plan.max_attempts)), changes, caveat
 
     def _changes_down_the_chain(self, plans: Iterable[_TimeoutPlan]) -> tuple[_TimeoutChanges, str]:
-        """Return the changes of the plans and of all timeouts below it that would no longer fit, and their caveat."""
+        """Return the changes of the plans and of all timeouts below them that would no longer fit, and their caveat."""
         timeouts: dict[Call, float] = {}
         attempts: dict[Call, int] = {}
         pending = deque((plan, _MOST_LAYERS) for plan in plans)
@@ -452,12 +452,13 @@ class TimeoutAdvice:
 
     def _ample_for_work(self, works: Iterable[Work], layers: int) -> float:
         """Return the timeout that covers each of these kinds of request, with the timeouts that findings advise."""
-        return _with_own_work(max((self._advised_total(work.all_calls, layers) for work in works), default=0))
+        totals = (self._advised_total(work.all_calls, layers) for work in works)
+        return _with_own_work(max(totals, default=0.0))
 
     @once  # each caller of a service asks for the same calls
     def _advised_total(self, calls: tuple[Call, ...], layers: int) -> float:
         """Return the time of the calls with the timeouts that findings advise."""
-        timeouts = {}
+        timeouts: dict[Call, float] = {}
         longest_retries = 0.0
         for call in calls:
             timeouts[call] = self.timeout_for(call, self._current_or_wanted(call, layers))

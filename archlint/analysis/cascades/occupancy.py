@@ -139,7 +139,7 @@ def occupancy(demand: Demand) -> Occupancy:
         held_workers[pool.call] = min(pool.size + pool.rate * pool.wait, _bulkhead_places(calls, demand.count))
 
     held_workers = {call: workers for call, workers in held_workers.items() if call.follows_request}
-    held_workers = within_request_timeout(held_workers, demand.rates, demand.requests)
+    held_workers = within_request_timeout(held_workers, _carried_rates(demand), demand.requests)
     workers_per_instance = stated(demand.service.spec, "capacity.concurrency")
     return Occupancy(
         slots=None if workers_per_instance is None else float(workers_per_instance) * demand.count,
@@ -147,6 +147,14 @@ def occupancy(demand: Demand) -> Occupancy:
         other=_workers_for_other_work(demand, held_workers, healthy_in_flight),
         pools=tuple(pools),
     )
+
+
+def _carried_rates(demand: Demand) -> dict[Call, float]:
+    """Return the rate of each call, or of all attempts on its connections if those are more, as after cache misses."""
+    carried: defaultdict[Call, float] = defaultdict(float)
+    for route, rate in demand.answered.items():
+        carried[carrier(route) or route[0]] += rate
+    return {call: max(demand.rates.get(call, 0.0), carried[call]) for call in (*demand.rates, *carried)}
 
 
 def _workers_for_other_work(

@@ -47,6 +47,7 @@ from archlint.plugin import (
     check,
     edit,
     either,
+    given,
     is_stated,
     need,
     present,
@@ -194,11 +195,17 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
         ),
         formula=FORMULA,
         clears=(Clear("timeout", limit.value, limit.text, WARNING if has_other_requests else INFO),),
-        remedy=either(
-            "Set `timeout` to " + edit("timeout", shorter.text) + healthy_calls_must_fit([f"'{publish.name}'"]),
-            advise_outbox(publish),
-        ),
+        remedy=either(_advise_publish_timeout(publish, shorter.value, analyses), advise_outbox(publish)),
     )
+
+
+def _advise_publish_timeout(publish: Publish, short_enough: float, analyses: Analyses) -> Remedy:
+    """Return advice to shorten the timeout, or "" if other findings advise one that is too long for this."""
+    seconds = timeout_advice(analyses).timeout_for(given(to_broker(publish)), short_enough)
+    if seconds > short_enough:
+        return ""
+    value = edit("timeout", at_most(seconds, "s").text)
+    return "Set `timeout` to " + value + healthy_calls_must_fit([f"'{publish.name}'"])
 
 
 def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:

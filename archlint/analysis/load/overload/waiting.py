@@ -62,7 +62,7 @@ def within_request_timeout(
         request_rate = min(math.fsum(making.values()), of_kind if is_one_kind else max(of_kind, requests))
         most = request_rate * request_limit_on(calls[0])
         total = in_sequence({call: bounded[call] for call in calls})
-        if most < total < math.inf:
+        if 0 < most < total < math.inf:
             bounded.update({call: bounded[call] * most / total for call in calls})
     return bounded
 
