@@ -293,7 +293,9 @@ class AnswerTrials:
         words = stake.applied_to(field_questions(answer.variant)[route_pattern(path)])
         question = question_at(system, path, words, reach, codes, len(candidate.paths))
         risk = answer.topic if answer.topic in RISKS else ""
-        return replace(question, at_stake=stake.sentence, in_short=stake.in_short(words.example), risk=risk)
+        threshold = stake.threshold_for(words.example)
+        in_short = threshold.sentence if threshold else ""
+        return replace(question, at_stake=stake.sentence, in_short=in_short, threshold=threshold, risk=risk)
 
     def _causes(self, candidate: CandidateAnswer, outcomes: Outcomes) -> Iterator[tuple[Raised, Path]]:
         """Yield each new finding with the path of an answer that led to it, the worst first."""
