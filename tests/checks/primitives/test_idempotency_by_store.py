@@ -24,7 +24,7 @@ def consumed(technology, dedupe):
 
 def test_an_upload_has_a_true_answer_that_adds_no_finding():
     [question] = [asked for asked in lint(HEAD + retried("s3")).questions if asked.path.endswith(".idempotency")]
-    assert "`natural`" in question.answer_lines[0].explanation
+    assert question.answer_lines[0].value == "natural"
     assert not found("PRM070", retried("s3", "idempotency: natural"))
 
 

@@ -31,6 +31,7 @@ def test_a_job_of_cloud_run_starts_by_its_schedule_and_calls_what_it_is_given(se
             "replicas": 3,
             "settings": {"tier": "jobs", "taskTimeout": 900},
             "calls": data["jobs"]["export"]["calls"],
+            "origins": data["jobs"]["export"]["origins"],
         }
     }
     assert "ledger" in str(data["jobs"]["export"]["calls"])

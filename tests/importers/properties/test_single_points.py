@@ -4,6 +4,7 @@ import pytest
 import yaml
 
 from archlint.importers.importing import SourceRequest, import_sources
+from archlint.manifest.origins import FROM_ADDRESS
 
 
 def pod(name, image, replicas=1, container=None, namespace="shop", **more):
@@ -36,7 +37,9 @@ def cluster(searched):
 
 
 def guessed(component):
-    return [route for route, origin in component.get("origins", {}).items() if origin.startswith("estimated")]
+    """Return the routes that less than the component's own address suggests."""
+    origins = component.get("origins", {})
+    return [route for route, origin in origins.items() if origin.startswith("estimated") and FROM_ADDRESS not in origin]
 
 
 SHARED = {"envFrom": [{"configMapRef": {"name": "all"}}]}

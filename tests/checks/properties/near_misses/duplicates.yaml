@@ -482,7 +482,8 @@
     - ["to: bank, retries: 2", info, doesn't set `idempotency`]
     - ["to: bank, retries: 2, idempotency: {key: attempt_number}", error, each attempt gets a new 'attempt_number']
     - ["to: bank, retries: none", nothing]
-    - ["to: files, retries: 2", nothing]
+    - ["to: files, retries: 2", asks]
+    - ["to: files, retries: 2, idempotency: natural", nothing]
 
 - name: a key gives no single effect in a store with several leaders
   check: CAP010

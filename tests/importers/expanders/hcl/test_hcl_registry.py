@@ -178,7 +178,8 @@ def test_what_holds_a_module_is_part_of_its_name(searched, source):
     )
     text += 'resource "aws_dynamodb_table" "carts" { name = "carts" }'
     services = searched({"main.tf": text}).finished.data["services"]
-    assert services == {"orders": {"technology": "ecs", "replicas": 3, "calls": [{"to": "carts"}]}}
+    origins = {"calls[carts].to": "estimated from an address, by main.tf:10"}
+    assert services == {"orders": {"technology": "ecs", "replicas": 3, "calls": [{"to": "carts"}], "origins": origins}}
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime
 import json
 import random
+import re
 from pathlib import Path
 from typing import Any
 
@@ -154,7 +155,8 @@ def test_the_order_of_objects_and_files_does_not_matter(tmp_path: Path) -> None:
         folder = tmp_path / str(seed)
         folder.mkdir()
         data = drafted(folder, "\n---\n".join(texts)).finished.data
-        drafts.add(repr({name: sorted(part.items(), key=str) for name, part in data.items() if isinstance(part, dict)}))
+        draft = repr({name: sorted(part.items(), key=str) for name, part in data.items() if isinstance(part, dict)})
+        drafts.add(re.sub(r", by [^']+", "", draft))  # an origin names its file and line
     assert len(drafts) == 1
 
 

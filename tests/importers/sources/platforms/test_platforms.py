@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from unittest.mock import ANY
+
 import pytest
 
 from archlint.importers.importing import SourceRequest, import_sources
@@ -81,6 +83,7 @@ def test_kamal_runs_one_container_of_each_role_on_each_of_its_hosts(searched):
         "memory": {"limit": "2GiB"},
         "calls": [{"to": "shop-cache"}],
         "depends_on": [{"on": "shop-db"}],
+        "origins": {"calls[shop-cache].to": "estimated from an address, by config/deploy.yml:8"},
     }
     assert data["datastores"]["shop-db"]["disk"] == {"persistent": False}
     assert data["caches"]["shop-cache"]["domains"] == {"host": "10.0.0.1"}
@@ -145,7 +148,7 @@ def test_an_application_is_read_from_one_manifest(searched):
 def test_fly_has_a_service_for_each_process_group(searched, text):
     cache = 'app = "stall-cache"\n[build]\nimage = "redis:7"\n'
     imported = searched({"fly.production.toml": text, "fly.toml": 'app = "stall-dev"', "cache/fly.toml": cache})
-    shared = {"deploy": {"drain": "30s"}, "calls": [{"to": "stall-cache"}]}
+    shared = {"deploy": {"drain": "30s"}, "calls": [{"to": "stall-cache"}], "origins": {"calls[stall-cache].to": ANY}}
     assert imported.finished.data["services"] == {
         "stall-web": {
             "replicas": {"min": 2},
