@@ -4,7 +4,7 @@ import pytest
 import yaml
 
 from archlint.importers.importing import SourceRequest, import_sources
-from archlint.manifest.origins import FROM_ADDRESS
+from archlint.manifest.origins import FROM_ADDRESS, RATE_ONLY
 
 
 def pod(name, image, replicas=1, container=None, namespace="shop", **more):
@@ -38,8 +38,9 @@ def cluster(searched):
 
 def guessed(component):
     """Return the routes that less than the component's own address suggests."""
-    origins = component.get("origins", {})
-    return [route for route, origin in origins.items() if origin.startswith("estimated") and FROM_ADDRESS not in origin]
+    origins = component.get("origins", {}).items()
+    estimated = {route: origin for route, origin in origins if origin.startswith("estimated")}
+    return [route for route, origin in estimated.items() if not origin.startswith((FROM_ADDRESS, RATE_ONLY))]
 
 
 SHARED = {"envFrom": [{"configMapRef": {"name": "all"}}]}
