@@ -390,7 +390,7 @@ class MismatchFinding(Finding, frozen=True, kw_only=True):
     answer_line: str = ""
     """The line that resolves it, when it is pasted at the end of the manifest."""
     hint: str = ""
-    """When to write something else. It has no names, so that a report can print it once for all."""
+    """What else the user may write. It is the same for all findings of a check, so that a report prints it once."""
 
 
 def _are_traits(traits: object) -> bool:

@@ -25,7 +25,7 @@ from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
 from archlint.files.shell import shell_words
 from archlint.report.style import visible
-lazy from archlint.cli.editing.going_live import existing_manifest, go_live
+lazy from archlint.cli.editing.going_live import FromOptions, existing_manifest, go_live, manifest_above
 lazy from archlint.cli.schema import for_editors
 lazy from archlint.editing.live_starter import live_starter
 lazy from archlint.files.boundary import root_of, why_outside
@@ -68,18 +68,17 @@ def command(
     Otherwise it copies their values into the manifest, asking first if run in a terminal.
 
     If there is a manifest, --live edits it in place: it sets `from`, links each component to its workload, and removes
-    values that the files also set. To choose one of several manifests, pass it as FOLDER.
+    values that the files also set. To choose one of several manifests, pass it as FOLDER. A manifest above FOLDER is
+    set to read only FOLDER. To write a second manifest there instead, add --name.
 
     A JSON Schema is saved next to a new manifest for editor completion.
     """
     if empty and (sources or live):
         raise UsageError(f"--empty can't be used with {'--live' if live else '--from'}")
-    if live and (manifest := existing_manifest(folder)):
-        if name is not None:
-            raise UsageError(f"--name only applies to a new manifest; edit `system.name` in {manifest}")
-        from_options = partial(_from_value, sources)
+    from_options = partial(_from_value, sources)
+    if live and (manifest := _manifest_to_convert(folder, name, from_options)):
         has_options = from_options(folder, folder) != AUTO
-        return go_live(manifest, folder if os.path.isdir(folder) else os.curdir, from_options, has_options, objective)
+        return go_live(manifest, folder if os.path.isdir(folder) else None, from_options, has_options, objective)
     if not os.path.isdir(folder):
         raise UsageError(f"{folder} is not a folder; to make this manifest live, add --live")
     target = os.path.normpath(os.path.join(folder, MANIFEST))
@@ -98,6 +97,16 @@ def command(
         to_stderr(_ASSISTANT_NOTE)
         return exit_codes.CLEAN
     return _write_copied_manifest(folder, target, sources, empty, name, objective)
+
+
+def _manifest_to_convert(folder: str, name: str | None, from_options: FromOptions) -> str | None:
+    """Return the manifest that `--live` edits, or None if it writes a new one."""
+    manifest = existing_manifest(folder)
+    if name is None:
+        return manifest or manifest_above(folder, from_options)
+    if manifest:
+        raise UsageError(f"--name only applies to a new manifest; edit `system.name` in {manifest}")
+    return None
 
 
 def _live_manifest_text(folder: str, sources: tuple[str, ...], name: str | None, objective: str | None) -> str:

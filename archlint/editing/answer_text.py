@@ -15,7 +15,7 @@ from archlint.editing.live_values import changes
 from archlint.editing.merging import MergeError
 from archlint.importers.drafting.data import FinishedDraft
 from archlint.manifest.loading import load_document
-from archlint.manifest.pasted.answers import PastedAnswer, RejectionError
+from archlint.manifest.pasted.answers import PastedAnswer, UnwritableError
 from archlint.manifest.text.comments import all_comments
 from archlint.manifest.text.literals import as_typed
 from archlint.manifest.text.problems import Path
@@ -30,19 +30,19 @@ _UNSAFE = "it can't be moved without changing or losing something else"
 
 
 def with_answers_written(before: Document, tree: dict[str, Any], answers: Sequence[PastedAnswer]) -> Document:
-    """Write the answers and their comments into the manifest. Raises RejectionError if anything else would change."""
+    """Write the answers and their comments into the manifest. Raises UnwritableError if anything else would change."""
     typed = _tree_as_typed(before, tree, answers)
     new_values = {path: as_typed(value_at(typed, path), before, [path]) for path, _ in changes(before.data, tree)}
     try:
         after = values.edited(load_document(_made_editable(before, new_values)), new_values).manifest.document
     except MergeError as error:
-        raise RejectionError(_UNSAFE) from error
+        raise UnwritableError(_UNSAFE) from error
     after = _edited(after, list(_comment_edits(after, answers)))
     pasted = [answer.parsed() for answer in answers]
     keeps_extensions = after.extensions == before.extensions and not any(value.extensions for value in pasted)
     keeps_comments = _comments([after]) == _comments([before, *pasted])
     if after.problems or after.data != tree or not keeps_extensions or not keeps_comments:
-        raise RejectionError(_UNSAFE)
+        raise UnwritableError(_UNSAFE)
     return after
 
 

@@ -2,21 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import os
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from pathlib import PurePath
 
+from msgspec import Struct
+
+from archlint.common.phrases import first_few
 from archlint.editing import values
 from archlint.editing.answer_text import with_answers_written
 from archlint.editing.edits import Edit, edited
 from archlint.editing.merging import MergeError
+from archlint.editing.own_application import files_of, scope_of
 from archlint.engine.live.drafts import Drafts
+from archlint.engine.live.joining import JoinedManifest
 from archlint.engine.request import Request
 from archlint.engine.texts import load_sources
 from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
+from archlint.files.paths import relative_path
 from archlint.files.shell import shell_words
+from archlint.importers.importing import AUTO
 from archlint.manifest.layers import DEPLOYED, FROM
 from archlint.manifest.loading import Loaded, load, load_document, without_secrets
 from archlint.manifest.manifest import reads_files
+from archlint.manifest.names import normal
 from archlint.manifest.pasted.answers import AnswerRecorder
 from archlint.manifest.pasted.scanning import PastedLine
 from archlint.manifest.text.decoding import encoded_like
@@ -26,32 +36,106 @@ from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.text.writing import flow, scalar
 
 FromValue = str | Mapping[str, object]
+_MAX_OPTIONS = 8
 
 
-def made_live(source: Source, request: Request, choices: Sequence[FromValue], slo: str | None) -> Source | None:
+class _Reading(Struct, frozen=True):
+    """The manifest with one value of `from`, as written and as joined with its files."""
+
+    document: Document
+    joined: Loaded
+    drafts: Drafts
+
+    @property
+    def draft(self) -> JoinedManifest:
+        return self.drafts.of[self.document.name]
+
+
+def made_live(
+    source: Source,
+    request: Request,
+    choices: Sequence[FromValue],
+    slo: str | None,
+    *,
+    replaces_from: bool = False,
+    finds_application: bool = False,
+) -> Source | None:
     """Return the manifest with the first value of `from` that finds deployed components, and with its links.
 
-    Return None if none does. Raises UsageError if the manifest has errors, or can't be edited safely.
+    Return None if none does. With `finds_application`, `from` is narrowed if it reads several applications.
+    Raises UsageError if the manifest has errors, or can't be edited safely.
     """
     manifest = load(source.content, source.name)
     if manifest.document.problems or manifest.document.data is None:
         _valid(manifest)
+
+    def read_with(from_value: FromValue) -> _Reading:
+        return _read(manifest, from_value, replaces_from, slo, request)
+
     for from_value in choices:
-        try:
-            # It may only become valid with `from`, which `deployed` requires.
-            live = _valid(load_document(_with_from(manifest, from_value)))
-            document = _with_slo(live, slo).document
-        except MergeError as error:
-            _valid(manifest)
-            raise UsageError(f"{source.name} can't be edited safely; add `from: {flow(from_value)}` by hand") from error
-        drafts = Drafts()
-        (joined,), _ = load_sources([Source(source.name, document.text.encode())], request, drafts)
-        if drafts.unread and from_value != choices[-1]:
+        reading = read_with(from_value)
+        if reading.drafts.unread and from_value != choices[-1]:
             continue
-        _valid(joined)
-        if not drafts.of[source.name].gap:
-            return Source(source.name, encoded_like(source.content, _linked(document, drafts).text))
+        if finds_application and source.name in reading.drafts.of:
+            reading = _narrowed(reading, read_with)
+        _valid(reading.joined)
+        if not reading.draft.gap:
+            return Source(source.name, encoded_like(source.content, _linked(reading.document, reading.drafts).text))
     return None
+
+
+def is_lost_in_all_files(source: Source, request: Request, folder: str) -> bool:
+    """Return whether a live manifest is named after this folder, or most of its components match no workload."""
+    drafts = Drafts()
+    load_sources([source], request, drafts)
+    if (draft := drafts.of.get(source.name)) is None:
+        return False
+    is_named = normal(draft.system_name) == normal(os.path.basename(os.path.abspath(folder)))
+    return is_named or len(draft.layers.orphans) > len(draft.named)
+
+
+def _read(manifest: Loaded, from_value: FromValue, replaces_from: bool, slo: str | None, request: Request) -> _Reading:
+    name = manifest.document.name
+    try:
+        # It may only become valid with `from`, which `deployed` requires.
+        live = _valid(load_document(_with_from(manifest, from_value, replaces_from)))
+        document = _with_slo(live, slo).document
+    except MergeError as error:
+        _valid(manifest)
+        raise UsageError(f"{name} can't be edited safely; add `from: {flow(from_value)}` by hand") from error
+    drafts = Drafts()
+    (joined,), _ = load_sources([Source(name, document.text.encode())], request, drafts)
+    return _Reading(document, joined, drafts)
+
+
+def _narrowed(wide: _Reading, read_with: Callable[[FromValue], _Reading]) -> _Reading:
+    """Return the reading of only the manifest's own application. Raises UsageError if that could be one of many."""
+    name = wide.document.name
+    scope = scope_of(wide.draft)
+    if scope.options:
+        raise UsageError(
+            f"{name} was not changed, because the files deploy {len(scope.options)} applications and none clearly is "
+            f"'{wide.draft.system_name}': {first_few(scope.options, _MAX_OPTIONS)}. Name its folder, as in "
+            f"`archlint init --live {shell_words(scope.options[0])}`. If the system spans them, add `from: auto` first"
+        )
+    if not scope.folders:
+        return wide
+
+    def paths(names: Iterable[str]) -> str | list[str]:
+        first, *others = (relative_path(path, os.path.dirname(name) or os.curdir) for path in names)
+        return [first, *others] if others else first
+
+    # Files outside the folders may set the application's values, as an Argo CD Application does.
+    needed = files_of(wide.draft.imported, scope.folders)
+    outside = sorted(file for file in needed if not any(map(PurePath(file).is_relative_to, scope.folders)))
+    choices = [{AUTO: paths((*scope.folders, *outside))}]
+    if outside:
+        choices.append({AUTO: paths(scope.folders), "values": paths(outside)})
+    for reading in map(read_with, choices):
+        is_read = reading.joined.manifest is not None and not reading.draft.gap
+        if is_read and needed <= files_of(reading.draft.imported, scope.folders):
+            return reading
+    return wide
 
 
 def unchanged_error(name: str, message: str) -> UsageError:
@@ -86,11 +170,11 @@ def _with_value(manifest: Loaded, path: tuple[str, ...], value: object) -> Loade
     return result.manifest
 
 
-def _with_from(manifest: Loaded, from_value: FromValue) -> Document:
+def _with_from(manifest: Loaded, from_value: FromValue, replaces_from: bool) -> Document:
     """Return the manifest with `from`, if possible below its version. Raises UsageError if it reads other files."""
     document = manifest.document
     data = document.data or {}
-    if reads_files(data) and data[FROM] != from_value:
+    if reads_files(data) and data[FROM] != from_value and not replaces_from:
         raise UsageError(
             f"{document.name} already sets `from: {flow(data[FROM])}`; change it to `{flow(from_value)}` by hand, "
             "or omit the options"

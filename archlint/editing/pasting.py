@@ -15,7 +15,7 @@ from archlint.engine.live.drafts import Drafts
 from archlint.engine.request import Request
 from archlint.engine.texts import load_sources
 from archlint.files.discovery import Source
-from archlint.manifest.pasted.answers import AnswerRecorder, PastedAnswer, RejectionError
+from archlint.manifest.pasted.answers import AnswerRecorder, PastedAnswer, RejectionError, UnwritableError
 from archlint.manifest.pasted.recognising import find_pasted
 from archlint.manifest.pasted.scanning import PastedLine, gaps_around
 from archlint.manifest.pasted.spaces import SPACES
@@ -144,7 +144,7 @@ def _record(
     drafts = Drafts()
     (loaded,), _ = load_sources([unanswered], request, drafts)
     if loaded.manifest is None:
-        rejection = RejectionError("the manifest has other errors, so fix those first")
+        rejection = UnwritableError("the manifest has other errors, so fix those first")
         rejected = {part: rejection for part in parts if part.route}
         return Recording(
             document, parts, rest, unanswered, answered=unanswered, recorded={}, rejected=rejected, dropped=dropped

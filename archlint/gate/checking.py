@@ -66,7 +66,7 @@ def check_revisions(
     base = check_snapshot(base_sources, base_request, admission.learn)
     documented_sources = manifests.base_with_head_facts(base_request.tree)
     documented_base = check_copy(documented_sources, base_request) or base
-    if workloads := manifests.newly_linked(documented_base.drafts):
+    if workloads := manifests.newly_linked(documented_base.drafts, base_request.tree, head_request.tree):
         documented_sources = manifests.base_with_head_facts(base_request.tree, workloads=workloads)
         documented_base = check_copy(documented_sources, base_request) or documented_base
 

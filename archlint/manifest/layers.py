@@ -40,15 +40,15 @@ class CopiedValue(Struct, frozen=True):
 class Orphan(Struct, frozen=True):
     """A component of the manifest whose `name` the files do not have. `route` leads to its `deployed` field.
 
-    `near` are the names that it may have in the files, and `likely` is the one to offer, if any. With `is_certain`,
-    no other name fits.
+    `likely` is the best guess for its name in the files, if any, and `signs` say what that rests on. With
+    `is_certain`, no other name fits.
     """
 
     path: Path
     name: str
     route: str
-    near: tuple[str, ...] = ()
     likely: str = ""
+    signs: tuple[str, ...] = ()
     is_certain: bool = False
     is_left_out: bool = False
 
@@ -94,6 +94,8 @@ class Layers(Struct, frozen=True):
     unread: tuple[str, ...] = ()
     copies: tuple[CopiedValue, ...] = ()
     orphans: tuple[Orphan, ...] = ()
+    unclaimed: tuple[tuple[str, str], ...] = ()
+    """If there are orphans, the name and kind of each deployed component that none of them is likely to be."""
     shared: frozenset[Path] = frozenset()
     idle: tuple[tuple[Path, str], ...] = ()
     deployed_in: Mapping[str, tuple[str, ...]] = field(default_factory=dict)

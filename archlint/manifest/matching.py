@@ -100,6 +100,8 @@ class Matching:
         self.link_settings: dict[Path, DraftNode] = {}
         """The drafted fields for each link that only the manifest has, by the link's path."""
         self.orphans: list[Orphan] = []
+        self.unmatched_networks: list[Orphan] = []
+        """The manifest's networks that may be drafted under another name. No file has to deploy them."""
         self.unmatched: list[str] = []
         """The deployed components that the manifest doesn't name."""
         self.idle: list[tuple[Path, str]] = []
@@ -141,9 +143,13 @@ class Matching:
             name for name in self._section_by_drafted_name if name not in matches and name not in self._stand_ins
         ]
         self.problems += self._clashes(self.unmatched)
+        has_free_network = any(self._section_by_drafted_name[name] == "networks" for name in self.unmatched)
         for path, deployed_name in unmatched:
             if orphan := self._orphan(path, deployed_name):
                 self.orphans.append(orphan)
+            elif has_free_network and path[0] == "networks" and DEPLOYED not in value_at(self._stated, path):
+                route = format_route((*path, DEPLOYED), self._stated)
+                self.unmatched_networks.append(Orphan(path, deployed_name, route))
         return matches
 
     def _clashes(self, unmatched_drafted: list[str]) -> Iterator[Problem]:

@@ -4,16 +4,14 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import holder_of
-from archlint.common.phrases import first_few, listed_names
+from archlint.common.phrases import first_few
 from archlint.plugin import WARNING, Finding, Iterator, MismatchFinding, NotApplicable, Related, System, Trait, check
-lazy from archlint.system.elements import Layers
+lazy from archlint.system.elements import Layers, Orphan
 
 _MAX_NAMED_FILES = 2
-_IF_VALUE_IS_RIGHT = "A deployment file takes precedence, so if the manifest's value is right, change that file."
-_IF_NAME_IS_WRONG = (
-    "`deployed` is a name from `archlint import auto .`, or `elsewhere` for what a remote chart, an operator or "
-    "another repository provides."
-)
+_MAX_UNCLAIMED = 12
+_IF_VALUE_IS_RIGHT = "If the manifest's value is right, change the deployment file instead."
+_IF_ELSEWHERE = "`elsewhere` means that something else deploys it, such as an operator or another repository."
 
 
 @check(
@@ -94,7 +92,8 @@ def not_deployed(system: System, analyses: Analyses) -> Iterator[Finding]:
     `deployed` value that matches nothing. This applies to live manifests, which read those files through `from`.
 
     Matching ignores case, `-` and `_`. A queue or datastore with `runs_on` counts as deployed with its server. An
-    unmatched component stays in the model, so references to it still resolve.
+    unmatched component stays in the model, so references to it still resolve. A network is only reported if the files
+    have a matching one under another name.
 
     Why it matters: when a workload is renamed, it no longer matches its manifest entry. The real workload is then
     checked without the load and calls you declared.
@@ -133,21 +132,33 @@ def not_deployed(system: System, analyses: Analyses) -> Iterator[Finding]:
     """
     layers = _layers(system)
     unread_files = first_few(list(dict.fromkeys(layers.unread)), _MAX_NAMED_FILES) if layers.unread else ""
-    unread = (f"it isn't in the files that weren't read ({unread_files})",) if unread_files else ()
+    unread = (f"it isn't deployed by a file that archlint couldn't read: {unread_files}",) if unread_files else ()
+    names = [f"{name} ({kind})" if kind else name for name, kind in layers.unclaimed]
+    others = f"Other deployed names: {first_few(names, _MAX_UNCLAIMED)}. " if names else ""
+    is_any_elsewhere = any(not orphan.likely for orphan in layers.orphans)
+    hint = (others + (_IF_ELSEWHERE if is_any_elsewhere else "")).strip()
     for orphan in layers.orphans:
-        similar = f". It may be {listed_names(orphan.near, 'or')}" if orphan.near else ""
         line = "" if orphan.is_left_out else orphan.line
         yield MismatchFinding(
             at=holder_of(system, orphan.path),
             field="deployed",
-            message=f"'{orphan.name}' isn't in the deployment files{similar}",
+            message=f"'{orphan.name}' isn't in the deployment files{_suggestion(orphan)}",
             summary=f"no file deploys '{orphan.name}'",
-            quoted=(orphan.name, *orphan.near),
+            quoted=(orphan.name, orphan.likely) if orphan.likely else (orphan.name,),
             remedy=_paste(line) if line else "Remove the entry, or rename it to match the deployment files.",
             answer_line=line,
-            hint=_IF_NAME_IS_WRONG if line else "",
+            hint=hint if line else "",
             also_assumes=() if orphan.likely else unread,
         )
+
+
+def _suggestion(orphan: Orphan) -> str:
+    """Return the sentence that follows an unmatched component's message, with its leading full stop."""
+    if not orphan.likely:
+        return ""
+    if orphan.is_certain:
+        return f". Only '{orphan.likely}' fits"
+    return f". Best guess: '{orphan.likely}' ({', '.join(orphan.signs) or 'the only one left'})"
 
 
 def _paste(line: str) -> str:

@@ -26,16 +26,17 @@ from archlint.gate.suppression.spent_ignores import without_spent_ignores
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.decoding import decode_text
 from archlint.report.style import visible
+lazy from archlint.cli.editing.changed_lines import changed_lines
 lazy from archlint.cli.editing.writing import save_edits
 lazy from archlint.editing.fingerprints import with_fingerprints
-lazy from archlint.editing.lines import diff_lines, difference
+lazy from archlint.editing.lines import difference
 
 
 def fix(request: Request, *, marks_examples: bool = False) -> bool:
     """Apply all fixes to the files, print what they record, move and remove, and return whether a file changed."""
     if request.stdin is not None:
         raise UsageError("--fix can't edit standard input; use --diff instead")
-    all_changes, messages, removals = _changes(request, "recorded", marks_examples=marks_examples)
+    all_changes, messages, removals = _changes(request, is_saved=True, marks_examples=marks_examples)
     changes = [(before, after) for before, after in all_changes if _is_on_disk(before)]
     skipped = {before.name for before, _ in all_changes} - {before.name for before, _ in changes}
     save_edits({after.name: _text_of(after) for _, after in changes})
@@ -53,7 +54,7 @@ def _is_on_disk(source: Source) -> bool:
 
 def show_difference(request: Request, *, marks_examples: bool = False) -> int:
     """Print the diff that `--fix` would apply, and return the exit code: 1 if there is something to fix."""
-    changes, messages, _ = _changes(request, "would record", marks_examples=marks_examples)
+    changes, messages, _ = _changes(request, is_saved=False, marks_examples=marks_examples)
     to_stderr("\n".join(line for _, line in messages))
     to_stdout("".join(difference(before.name, _text_of(before), _text_of(after)) for before, after in changes))
     return exit_codes.FINDINGS if changes else exit_codes.CLEAN
@@ -73,7 +74,7 @@ def fixable_errors(request: Request) -> int:
 
 
 def _changes(
-    request: Request, verb: str, *, marks_examples: bool
+    request: Request, *, is_saved: bool, marks_examples: bool
 ) -> tuple[list[tuple[Source, Source]], list[tuple[str, str]], list[Removal]]:
     """Compute all fixes without writing them.
 
@@ -88,7 +89,7 @@ def _changes(
     messages = []
     for source, recording in fixer.record_answers().items():
         questions = fixer.questions if marks_examples else ()
-        messages += [(source.name, line) for line in describe_recording(recording, questions, verb)]
+        messages += [(source.name, line) for line in describe_recording(recording, questions, is_saved=is_saved)]
     fixer.clean_up()
     messages += [(note.file, without_credentials(f"note: {note.text}")) for note in fixer.notes]
     after = fixer.sources
@@ -112,11 +113,7 @@ def _describe_removal(removal: Removal) -> Iterator[str]:
     if removal.before == removal.after:
         return
     yield f"removed {removal.what} from {removal.before.name}:"
-    diff = diff_lines(removal.before.name, _text_of(removal.before), _text_of(removal.after))
-    _, _, *lines = diff  # skip the two header lines
-    for line in lines:
-        if line.startswith(("-", "+")) and (text := line[1:].partition("\n")[0].strip()):
-            yield f"  {line[0]} {without_credentials(text)}"
+    yield from changed_lines(removal.before, removal.after)
 
 
 def _commented_files(manifests: Sequence[Source], request: Request, registry: Registry) -> Iterator[Source]:

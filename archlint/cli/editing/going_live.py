@@ -3,32 +3,32 @@
 from __future__ import annotations
 
 import os
-import re
-from collections.abc import Callable, Iterator
-from difflib import SequenceMatcher
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
 
+from archlint.cli.editing.changed_lines import changed_lines
 from archlint.cli.editing.requests import request_of_check
 from archlint.cli.editing.writing import save_edits
 from archlint.cli.output import options_for_terminal, show_notes, to_stdout
 from archlint.cli.progress import progress
 from archlint.common.phrases import first_few
 from archlint.editing.fixes import Fixer
-from archlint.editing.going_live import FromValue, made_live, unchanged_error
+from archlint.editing.going_live import FromValue, is_lost_in_all_files, made_live, unchanged_error
 from archlint.engine import exit_codes
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
 from archlint.engine.reporting.causes import distinct_findings, is_mismatch
-from archlint.engine.texts import find_manifests
+from archlint.engine.texts import find_manifests, read_sources
+from archlint.files.boundary import contains
 from archlint.files.discovery import Source, display_name
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.live_manifests import is_live
+from archlint.files.paths import relative_path
 from archlint.files.shell import shell_words
+from archlint.importers.importing import AUTO
 from archlint.manifest.layers import FROM
-from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.decoding import decode_text
-from archlint.manifest.text.problems import Path
-from archlint.manifest.text.reader import Document, read
-from archlint.manifest.text.spans import lines_with_ends
+from archlint.manifest.text.reader import read
 from archlint.report import RenderOptions
 from archlint.report.findings.mismatches import mismatch_block
 from archlint.report.style import visible
@@ -39,34 +39,75 @@ FromOptions = Callable[[str, str], FromValue]
 
 def existing_manifest(path: str) -> str | None:
     """Return the manifest at or below the path, or None. Raises UsageError if it could be one of several."""
+    names = _manifests_below(path)
+    return _only([name for name in names if _is_same_folder(_folder_of(name), path)] or names)
+
+
+def _manifests_below(path: str) -> list[str]:
     try:
-        names = [display_name(found) for found in find_manifests(request_of_check((path,)))]
+        return [display_name(found) for found in find_manifests(request_of_check((path,)))]
     except NoManifestError:
-        return None
-    names = [name for name in names if _is_same_folder(_folder_of(name), path)] or names
+        return []
+
+
+def _only(names: list[str]) -> str | None:
     if len(names) > 1:
         raise UsageError(
             f"found several manifests: {first_few(names, 3)}. Name one, as in "
             f"`archlint init --live {shell_words(names[0])}`, or first create a new one with `archlint init --empty`"
         )
-    return names[0]
+    return next(iter(names), None)
 
 
-def go_live(name: str, folder: str, from_options: FromOptions, has_options: bool, slo: str | None) -> int:
+def manifest_above(folder: str, from_options: FromOptions) -> str | None:
+    """Return the nearest manifest between the folder and the current one, unless it is live for other files."""
+    below = Path(relative_path(os.path.realpath(folder), os.path.realpath(os.curdir)))
+    for parent in () if os.pardir in below.parts else below.parents:
+        if names := _manifests_in(str(parent)):
+            return _only([name for name in names if _may_read(name, folder, from_options)])
+    return None
+
+
+def _manifests_in(folder: str) -> list[str]:
+    return [name for name in _manifests_below(folder) if _is_same_folder(_folder_of(name), folder)]
+
+
+def _may_read(name: str, folder: str, from_options: FromOptions) -> bool:
+    """Return whether the manifest reads no files yet, reads this folder, or has a `from: auto` that fails it."""
+    request = request_of_check((name,))
+    (source,) = read_sources(request)
+    declared = _declared_from(source)
+    if declared == AUTO:
+        return is_lost_in_all_files(source, request, folder)
+    if isinstance(declared, Mapping) and relative_path(folder, _folder_of(name)) in declared.values():
+        return True
+    return declared in (None, from_options(_folder_of(name), folder))
+
+
+def go_live(name: str, folder: str | None, from_options: FromOptions, has_options: bool, slo: str | None) -> int:
     """Make the manifest live, print the changed lines and what is left to decide, and return the exit code.
 
-    It reads the deployment files in its own folder, or if there are none, those in `folder`.
+    It reads the deployment files in its own folder, or if there are none, those in `folder`. If `folder` is below
+    its own, it reads only that. Without a `folder`, the fallback is the current one.
     """
     request = request_of_check((name,))
     fixer = Fixer(request, load_registry(rules=request.rules, deferred=True))
     (before,) = fixer.sources
     own_folder = _folder_of(name)
-    folders = [own_folder] if _is_same_folder(own_folder, folder) else [own_folder, folder]
+    is_below = folder is not None and contains(os.path.realpath(own_folder), os.path.realpath(folder))
+    folder = folder or os.curdir
+    is_narrowed = is_below and not _is_same_folder(own_folder, folder)
+    folders = [folder] if is_narrowed or _is_same_folder(own_folder, folder) else [own_folder, folder]
     choices = [from_options(own_folder, searched) for searched in folders]
-    if (declared := _declared_from(before)) and (declared in choices or not has_options):
+    declared = _declared_from(before)
+    replaces_from = is_narrowed and declared == AUTO
+    if declared and not replaces_from and (declared in choices or not has_options):
         choices = [declared]
     with progress("importing"):
-        live = made_live(before, fixer.request, choices, slo)
+        finds_application = not (declared or has_options or is_narrowed)
+        live = made_live(
+            before, fixer.request, choices, slo, replaces_from=replaces_from, finds_application=finds_application
+        )
         if live is None:
             raise UsageError(
                 f"no deployed components found in {' or '.join(folders)}, so {name} was not changed. "
@@ -101,31 +142,7 @@ def _changes(before: Source, after: Source) -> Iterator[str]:
         yield f"{before.name} is already live"
         return
     yield f"{after.name} now reads your deployment files on every run:"
-    old = read(before.content, before.name)
-    new = read(after.content, after.name)
-    shown: set[Path] = set()
-    for mark, document, number in _changed_lines(old, new):
-        component = (document.spans.path_on(number) or ())[:2]
-        place = document.spans.key_place(component) if len(component) == 2 else None
-        if place and place.line != number and component not in shown:
-            yield f"    {_line(document, place.line)}"
-        shown.add(component)
-        if line := _line(document, number):
-            yield f"  {mark} {line}"
-
-
-def _changed_lines(old: Document, new: Document) -> Iterator[tuple[str, Document, int]]:
-    matcher = SequenceMatcher(None, lines_with_ends(old.text), lines_with_ends(new.text), autojunk=False)
-    for tag, old_start, old_end, new_start, new_end in matcher.get_opcodes():
-        if tag != "equal":
-            yield from (("-", old, index + 1) for index in range(old_start, old_end))
-            yield from (("+", new, index + 1) for index in range(new_start, new_end))
-
-
-def _line(document: Document, number: int) -> str:
-    lines = document.spans.lines
-    text = document.text[lines.begin(number) :]
-    return without_credentials(re.split(r"[\r\n]", text, maxsplit=1)[0].rstrip())
+    yield from changed_lines(before, after)
 
 
 def _folder_of(name: str) -> str:

@@ -9,13 +9,16 @@ from archlint.common.phrases import counted
 from archlint.editing.pasting import Recording, unchanged_examples
 from archlint.engine.findings.results import Question
 from archlint.manifest.loading import without_secrets
+from archlint.manifest.origins import RATE_ONLY
+from archlint.manifest.pasted.answers import UnwritableError
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Problem
 from archlint.manifest.text.writing import flow
 
 
-def describe_recording(recording: Recording, questions: Sequence[Question], verb: str) -> Iterator[str]:
+def describe_recording(recording: Recording, questions: Sequence[Question], *, is_saved: bool) -> Iterator[str]:
     """Yield a line for each pasted answer. Those that equal the example of one of the `questions` are marked."""
+    verb = "recorded" if is_saved else "would record"
     name = recording.document.name
     examples = set(unchanged_examples(recording, questions))
     if recording.recorded:
@@ -23,7 +26,11 @@ def describe_recording(recording: Recording, questions: Sequence[Question], verb
     for line, answer in recording.recorded.items():
         flag = "  (same as the example; check that it's true)" if line in examples else ""
         yield without_credentials(f"  {line.route}: {flow(answer.as_typed(answer.value))}") + flag
+    if any(answer.adds_origin for answer in recording.recorded.values()):
+        yield f"note: {name}: added `{RATE_ONLY}` under `origins`, so an inferred call adds no load until it has a rate"
     for line, rejection in recording.rejected.items():
+        if is_saved and not isinstance(rejection, UnwritableError):
+            continue  # the check that follows reports it
         reason = without_secrets(Problem("MAN002", rejection.reason, rejection.path)).message
         yield f"note: {name}: skipped the answer for `{without_credentials(line.route)}`: {reason}"
     for comment in recording.dropped:

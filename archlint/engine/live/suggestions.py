@@ -3,223 +3,196 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
-from difflib import get_close_matches
+from collections.abc import Mapping
 from typing import Any
 
-from msgspec import Struct
 from msgspec.structs import replace
 
-from archlint.common.name_words import words_of_name
-from archlint.engine.live.doubts import outside_production
-from archlint.importers.drafting.technologies import is_known_tool
+from archlint.engine.live.evidence import (
+    Candidate,
+    Signs,
+    declared_components,
+    deployed_components,
+    links_in,
+    signs_of,
+    words,
+)
 from archlint.importers.importing import Imported
 from archlint.importers.selection.environments import stage_in
-from archlint.knowledge.catalogue import Catalogue
-from archlint.manifest.layers import Orphan
-from archlint.manifest.matching import Matching, components_of
-from archlint.manifest.references import references
-from archlint.manifest.text.problems import Path
-from archlint.manifest.text.tree import value_at
+from archlint.manifest.layers import Layers, Orphan
+from archlint.manifest.matching import Matching
 
-_STORES = ("datastores", "caches", "brokers")
 _PRODUCTION_WORDS = frozenset({"prod", "production"})
-_MAX_SUGGESTED = 3
-_MAX_UNRELATED = 10
-"""Among more components than this, those that only have the right section aren't worth naming."""
+_CALLS = "calls"
+_CALL_WEIGHT = 2
+_MIN_SCORE = 2
+_MIN_FOREIGN_SCORE = 5.5
+"""A workload that seems to belong to another application needs at least the component's name."""
+
+Pair = tuple[str, str]
+"""The name of a component in the manifest, and that of a deployed one."""
 
 
-class _Candidate(Struct, frozen=True):
-    """A component of the manifest or of the draft, with what shows whether two are the same."""
-
-    name: str
-    section: str
-    words: tuple[str, ...]
-    lineage: tuple[str, ...]
-    """Its technology and those that it is a variant of; empty if that is unknown."""
-
-    @property
-    def is_store(self) -> bool:
-        return self.section in _STORES
-
-    def has_name_of(self, other: _Candidate) -> bool:
-        return f"-{'-'.join(other.words)}-" in f"-{'-'.join(self.words)}-"
-
-    def has_technology_of(self, other: _Candidate) -> bool:
-        return not set(self.lineage).isdisjoint(other.lineage)
-
-    def may_be(self, other: _Candidate) -> bool:
-        """Return whether both are workloads, or both are stores whose technologies don't differ."""
-        if self.is_store and other.is_store:
-            return not self.lineage or not other.lineage or self.has_technology_of(other)
-        return self.is_store == other.is_store
-
-
-def with_suggestions(stated: dict[str, Any], matching: Matching, imported: Imported) -> tuple[Orphan, ...]:
-    """Return the manifest's unmatched components, each with the deployed ones that it may be."""
+def with_suggestions(layers: Layers, stated: dict[str, Any], matching: Matching, imported: Imported) -> Layers:
+    """Return the layers with the best guess for each unmatched component, and the deployed ones that are left."""
     suggester = _Suggester(stated, matching, imported)
-    matches = {orphan.path: suggester.matches(orphan.path) for orphan in matching.orphans if not orphan.is_left_out}
-    certain = _one_to_one(matches)
-    # Two lines that name the same workload couldn't both be pasted.
-    taken = set(certain.values())
-    orphans = []
-    for orphan in matching.orphans:
-        if name := certain.get(orphan.path):
-            orphans.append(replace(orphan, near=(name,), likely=name, is_certain=True))
-            continue
-        similar = [*matches.get(orphan.path, ()), *suggester.similar(orphan.path)]
-        likely = next((name for name in similar if name not in taken), "")
-        taken.add(likely)
-        names = dict.fromkeys(filter(None, (likely, *similar, *suggester.remote(orphan.path))))
-        near = [name for name in names if name not in certain.values()]
-        orphans.append(replace(orphan, near=tuple(near[:_MAX_SUGGESTED]), likely=likely))
-    return tuple(orphans)
+    suggester.assign()
+    certain = suggester.certain()
+    orphans: list[Orphan] = []
+    for orphan in (*matching.orphans, *matching.unmatched_networks):
+        name = str(orphan.path[1])
+        if likely := suggester.guesses.get(name):
+            is_certain = certain.get(name) == likely
+            orphans.append(replace(orphan, likely=likely, is_certain=is_certain, signs=suggester.reasons(name)))
+        elif orphan in matching.orphans:
+            orphans.append(orphan)
+    return replace(layers, orphans=tuple(orphans), unclaimed=suggester.unclaimed())
 
 
-def _one_to_one(matches: Mapping[Path, Sequence[str]]) -> dict[Path, str]:
+def _one_to_one(matches: Mapping[str, set[str]]) -> dict[str, str]:
     """Return the name of each component that has only one match left, unless it is also another's only one."""
-    pairs: dict[Path, str] = {}
+    pairs: dict[str, str] = {}
     while True:
-        left = {path: set(names).difference(pairs.values()) for path, names in matches.items() if path not in pairs}
-        single = {path: names.pop() for path, names in left.items() if len(names) == 1}
+        left = {name: parts.difference(pairs.values()) for name, parts in matches.items() if name not in pairs}
+        single = {name: parts.pop() for name, parts in left.items() if len(parts) == 1}
         claims = Counter(single.values())
-        found = {path: name for path, name in single.items() if claims[name] == 1}
+        found = {name: part for name, part in single.items() if claims[part] == 1}
         if not found:
             return pairs
         pairs |= found
 
 
 class _Suggester:
-    """Compares the unmatched components of a manifest with the unmatched ones of its draft."""
+    """Pairs the unmatched components of a manifest one-to-one with the unmatched ones of its draft."""
 
     def __init__(self, stated: dict[str, Any], matching: Matching, imported: Imported) -> None:
-        self._catalogue = Catalogue()
-        self._is_production = imported.inventory is None or imported.inventory.is_production
+        self.guesses: dict[str, str] = {}
+        declared = declared_components(stated)
+        orphans = (orphan for orphan in (*matching.orphans, *matching.unmatched_networks) if not orphan.is_left_out)
+        names = (str(orphan.path[1]) for orphan in orphans)
+        self._orphans = {name: declared[name] for name in names if name in declared}
+        deployed = deployed_components(imported)
+        self._parts = {name: deployed[name] for name in matching.unmatched if name in deployed}
         self._linked = set(matching.names)
-        self._neutral_words = _PRODUCTION_WORDS.union(_words(stated["system"]["name"]))
-        self._orphans = {
-            orphan.path: self._candidate(orphan.name, str(orphan.path[0]), value_at(stated, orphan.path))
-            for orphan in matching.orphans
+        self._neutral_words = _PRODUCTION_WORDS.union(words(stated["system"]["name"]))
+        self._is_production = imported.inventory is None or imported.inventory.is_production
+        self._links = links_in(imported.loaded.document.data or {})
+        self._declared_links = links_in(stated)
+        self._signs: dict[Pair, Signs] = {
+            (name, part.name): signs
+            for name, orphan in self._orphans.items()
+            for part in self._parts.values()
+            if not self._is_of_another_stage(part, orphan) and (signs := signs_of(orphan, part)) is not None
         }
-        draft = imported.loaded.document.data or {}
-        names = set(matching.unmatched) - outside_production(imported)
-        self._drafted = [
-            self._candidate(name, section, fields)
-            for section, name, fields in components_of(draft)
-            if name in names and section not in ("clients", "externals")
-        ]
-        images = {program.component: program.image for program in imported.production.programs}
-        self._tools = {name for name in names if is_known_tool(name, images.get(name, ""))}
-        self._links = _links_in(draft)
-        drafted_names = {name: drafted for drafted, name in matching.names.items()}
-        self._declared_links = {
-            (drafted_names.get(user, user), drafted_names.get(target, target)) for user, target in _links_in(stated)
-        }
-        self._named = {path: self._with_name_of(orphan) for path, orphan in self._orphans.items()}
-        self._resembling = {path: self._with_similar_name(orphan) for path, orphan in self._orphans.items()}
+        for part_name, name in matching.names.items():
+            self._add_calls((name, part_name))
 
-    def _candidate(self, name: str, section: str, fields: Mapping[str, Any]) -> _Candidate:
-        technology = fields.get("technology") or self._catalogue.resolve(name) or ""
-        is_known = technology and self._catalogue.resolve(technology)
-        lineage = self._catalogue.running(technology, fields.get("mode")).lineage if is_known else ()
-        return _Candidate(name, section, _words(name), lineage)
+    def assign(self) -> None:
+        """Fill `guesses`, the best pair first. Each pair is a sign for those of its callers and targets."""
+        while pair := self._best_pair() or self._last_pair():
+            self.guesses[pair[0]] = pair[1]
+            self._add_calls(pair)
 
-    def _options(self, orphan: _Candidate) -> list[_Candidate]:
-        """Return the drafted components of the right kind. A platform's tools only count for such a tool."""
-        is_tool = is_known_tool(orphan.name, "")
-        parts = (part for part in self._drafted if part.may_be(orphan) and (is_tool or part.name not in self._tools))
-        return [part for part in parts if not self._is_of_another_stage(part, orphan)]
+    def certain(self) -> dict[str, str]:
+        """Return the workload of each component whose name or technology has only one reading."""
+        return _one_to_one({name: self._readings(orphan) for name, orphan in self._orphans.items()})
 
-    def _is_of_another_stage(self, part: _Candidate, orphan: _Candidate) -> bool:
+    def reasons(self, name: str) -> tuple[str, ...]:
+        """Return the signs for a component's guess that are worth naming."""
+        return tuple(sign for sign, weight in self._signs[name, self.guesses[name]].items() if weight >= _MIN_SCORE)
+
+    def unclaimed(self) -> tuple[tuple[str, str], ...]:
+        """Return the name and kind of each deployed component that nothing was paired with, the likeliest first."""
+        best: dict[str, float] = {}
+        for pair in sorted(self._signs, key=self._score):
+            best[pair[1]] = self._score(pair)
+        parts = (part for part in self._parts.values() if part.name not in self.guesses.values())
+        ranked = sorted(parts, key=lambda part: (part.name not in best, -best.get(part.name, 0), part.is_tool))
+        return tuple((part.name, _kind(part)) for part in ranked if part.section != "networks" or part.name in best)
+
+    def _score(self, pair: Pair) -> float:
+        return sum(self._signs[pair].values())
+
+    def _rank(self, pair: Pair) -> tuple[bool, float, int, int]:
+        """Return a key that sorts the best pair first. A job is only paired with a service if no job fits."""
+        orphan = self._orphans[pair[0]]
+        part = self._parts[pair[1]]
+        is_other_kind = orphan.section != part.section and not (orphan.is_store and part.is_store)
+        other_words = set(part.words) - set(orphan.words) - self._neutral_words
+        return is_other_kind, -self._score(pair), len(other_words), len(part.name)
+
+    def _open_pairs(self) -> list[Pair]:
+        taken = set(self.guesses.values())
+        return [pair for pair in self._signs if pair[0] not in self.guesses and pair[1] not in taken]
+
+    def _best_pair(self) -> Pair | None:
+        pairs = sorted((pair for pair in self._open_pairs() if self._score(pair) >= _MIN_SCORE), key=self._rank)
+        for is_other_kind in (False, True):
+            of_kind = [pair for pair in pairs if self._rank(pair)[0] == is_other_kind]
+            own = (pair for pair in of_kind if not self._is_of_another_application(pair))
+            named = (pair for pair in of_kind if self._score(pair) >= _MIN_FOREIGN_SCORE)
+            if best := next(own, None) or next(named, None):
+                return best
+        return None
+
+    def _last_pair(self) -> Pair | None:
+        """Return a component and a workload that are each other's only option, if nothing speaks against them."""
+        pairs = [pair for pair in self._open_pairs() if self._score(pair) >= 0]
+        names = Counter(name for name, _ in pairs)
+        parts = Counter(part for _, part in pairs)
+        only = (pair for pair in pairs if names[pair[0]] == parts[pair[1]] == 1)
+        return next((pair for pair in only if not self._is_of_another_application(pair)), None)
+
+    def _add_calls(self, pair: Pair) -> None:
+        """Add a sign to each pair that both the manifest and the files link to this one, in the same direction."""
+        for side in (0, 1):
+            names = [link[1 - side] for link in self._declared_links if link[side] == pair[0]]
+            parts = [link[1 - side] for link in self._links if link[side] == pair[1]]
+            for neighbour in self._signs.keys() & {(name, part) for name in names for part in parts}:
+                signs = self._signs[neighbour]
+                signs[_CALLS] = signs.get(_CALLS, 0) + _CALL_WEIGHT
+
+    def _readings(self, orphan: Candidate) -> set[str]:
+        """Return the components of its kind that have its name in theirs, or else those of a store's technology."""
+        pairs = (pair for pair in self._signs if pair[0] == orphan.name and self._score(pair) >= _MIN_SCORE)
+        parts = [self._parts[pair[1]] for pair in pairs if not self._is_of_another_application(pair)]
+        parts = [part for part in parts if part.section == orphan.section or (part.is_store and orphan.is_store)]
+        named = {part.name for part in parts if part.has_name_of(orphan)}
+        if named or orphan.section in ("services", "jobs"):
+            return named
+        return {part.name for part in parts if part.has_technology_of(orphan)}
+
+    def _is_of_another_stage(self, part: Candidate, orphan: Candidate) -> bool:
         """Return whether its name starts with a stage that isn't the one being read, as in `staging-web`."""
         return self._is_production and any(stage_in(word) for word in part.words[:1] if word not in orphan.words)
 
-    def _with_name_of(self, orphan: _Candidate) -> list[_Candidate]:
-        return [
-            part
-            for part in self._options(orphan)
-            if part.has_name_of(orphan) and (part.is_store or part.section == orphan.section)
-        ]
-
-    def _with_similar_name(self, orphan: _Candidate) -> list[_Candidate]:
-        options = self._options(orphan)
-        close = get_close_matches(orphan.name, [part.name for part in options], _MAX_SUGGESTED, cutoff=0.75)
-        return [part for part in options if part.name in close or "".join(orphan.words) in "".join(part.words)]
-
-    def matches(self, path: Path) -> list[str]:
-        """Return the components that have its name in theirs, and the stores of its technology, the best first."""
-        orphan = self._orphans[path]
-        stores = [part for part in self._options(orphan) if part.is_store and part.has_technology_of(orphan)]
-        for parts in (self._named[path], stores):
-            if own := [part for part in parts if not self._is_of_another_application(part, path)]:
-                return self._best_first(own, path)
-        return []
-
-    def similar(self, path: Path) -> list[str]:
-        """Return the components whose name resembles its own, that have its technology, or else its neighbours."""
-        orphan = self._orphans[path]
-        options = [part for part in self._options(orphan) if not self._is_of_another_application(part, path)]
-        parts = [part for part in options if part in self._resembling[path] or part.has_technology_of(orphan)]
-        return self._best_first(parts or [part for part in options if self._shares_neighbour(part, path)], path)
-
-    def _shares_neighbour(self, part: _Candidate, path: Path) -> bool:
-        """Return whether the files link the component to one that the manifest links its own to, in the same way."""
-        callers = {user for user, target in self._declared_links if target == path[1]} & self._linked
-        targets = {target for user, target in self._declared_links if user == path[1]} & self._linked
-        links = {(user, part.name) for user in callers} | {(part.name, target) for target in targets}
-        return not links.isdisjoint(self._links)
-
-    def remote(self, path: Path) -> list[str]:
-        """Return the last resorts: namesakes in other applications, or else the few components of its section."""
-        orphan = self._orphans[path]
-        if self._named[path] or self.similar(path):
-            return self._best_first(self._named[path], path)
-        parts = self._options(orphan)
-        if orphan.is_store:  # the manifest may be wrong about the technology of a store that its caller uses
-            parts = [part for part in self._drafted if self._shares_neighbour(part, path)] or parts
-        names = [part.name for part in parts if part.section == orphan.section]
-        link_counts = Counter(name for link in self._links for name in link)
-        names = sorted(filter(link_counts.get, names), key=lambda name: -link_counts[name]) or names
-        return names if len(names) <= _MAX_UNRELATED else []
-
-    def _best_first(self, parts: Sequence[_Candidate], path: Path) -> list[str]:
-        """Return the names, first those that share words with the system and its other components."""
-        own_words = self._neutral_words.union(*map(_words, self._linked)) - set(self._orphans[path].words)
-        ranked = sorted(parts, key=lambda part: (-len(own_words.intersection(part.words)), len(part.name)))
-        return [part.name for part in ranked]
-
-    def _is_of_another_application(self, part: _Candidate, path: Path) -> bool:
-        """Return whether the component belongs with workloads that the manifest doesn't mention.
+    def _is_of_another_application(self, pair: Pair) -> bool:
+        """Return whether the deployed component belongs with workloads that the manifest doesn't mention.
 
         For example, only `keycloak` uses `keycloak-postgresql`, and `sentry-worker` runs beside `sentry-relay`.
         """
-        others = (parts for other, parts in self._resembling.items() if other != path)
-        siblings = self._linked.union(other.name for parts in others for other in parts) - {part.name}
-        family = _family(part.name)
-        own_families = {_family(name) for name in (*siblings, self._orphans[path].name)} | self._neutral_words
-        if not siblings or family in own_families:
+        name, part_name = pair
+        siblings = self._linked.union(self.guesses.values()) - {part_name, self.guesses.get(name)}
+        family = _family(part_name)
+        if not siblings or family in {*map(_family, (*siblings, name)), *self._neutral_words}:
             return False
-        users = {user for user, target in self._links if target == part.name}
-        if part.is_store and users:
+        users = {user for user, target in self._links if target == part_name}
+        if self._parts[part_name].is_store and users:
             return users.isdisjoint(siblings)
-        workloads = (other for other in self._drafted if other != part and not other.is_store)
-        return any(_family(other.name) == family for other in workloads)
+        if _CALLS in self._signs[pair]:
+            return False
+        services = (part for part in self._parts.values() if part.section == "services" and part.name != part_name)
+        return any(_family(service.name) == family for service in services)
 
 
-def _links_in(data: dict[str, Any]) -> set[tuple[str, str]]:
-    """Return the name of each workload, paired with that of each component that it refers to."""
-    return {
-        (str(path[1]), text.partition("/")[0])
-        for kind, path, text in references(data)
-        if kind == "component" and path[0] in ("services", "jobs")
-    }
+def _kind(part: Candidate) -> str:
+    """Return what a report says to tell a deployed component from the others; empty for a plain service."""
+    if part.section == "jobs":
+        return "job"
+    technology = part.fields.get("technology", "").partition("@")[0]
+    return "" if technology in part.name else str(technology)
 
 
 def _family(name: str) -> str:
     """Return the word that the parts of one application start with, such as `sentry` in `prod-sentry-worker`."""
-    return next((word for word in _words(name) if word not in _PRODUCTION_WORDS), "")
-
-
-def _words(name: str) -> tuple[str, ...]:
-    """Return the words of a name without a final s, so that `workers` matches `worker`."""
-    return tuple(word.removesuffix("s") for word in words_of_name(name, digits="attach"))
+    return next((word for word in words(name) if word not in _PRODUCTION_WORDS), "")

@@ -21,7 +21,7 @@ from archlint.manifest.layers import DEPLOYED, FROM, MISREAD
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.origins import RATE_FIELDS, inferred_links
-from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.manifest.text.tree import value_at
 from archlint.system.build import COMPONENT_SECTIONS
 lazy from archlint.engine.live.joining import JoinedManifest
 lazy from archlint.files.tree import Tree
@@ -85,20 +85,32 @@ class ManifestChanges:
                 changed[base_name or name] = updated
         return with_data(self._base_sources, changed)
 
-    def newly_linked(self, base_drafts: Mapping[str, JoinedManifest]) -> dict[tuple[str, str], str]:
-        """Return the workload that the head names for a component which had none, by base file and component.
+    def newly_linked(
+        self, base_drafts: Mapping[str, JoinedManifest], base_tree: Tree, head_tree: Tree
+    ) -> dict[tuple[str, str], str]:
+        """Return the workload that the head newly names for a component, by base file and component.
 
-        Only workloads that the base files already deploy count, so the link just documents production.
+        Only workloads that the base files already deploy count, so the link just documents production. A component
+        that had another workload may have moved, unless the deployment files are unchanged.
         """
         workloads = {}
         for base_name, base, _, head in self._edited_live_manifests:
             draft = base_drafts.get(base_name)
             if draft is None:
                 continue
-            for orphan in draft.layers.orphans:
-                name = value_at(head, (*orphan.path, DEPLOYED))
-                if name in draft.unnamed and value_at(base, (*orphan.path, DEPLOYED)) is ABSENT:
-                    workloads[base_name, str(orphan.path[1])] = name
+            orphans = {orphan.path[1] for orphan in draft.layers.orphans}
+            for section in base.keys() & COMPONENT_SECTIONS:
+                for component, fields in mappings_in(base[section]):
+                    name = value_at(head, (section, component, DEPLOYED))
+                    if (
+                        not isinstance(name, str)
+                        or name == fields.get(DEPLOYED)
+                        or name not in draft.imported.source_of
+                    ):
+                        continue
+                    is_free = name in draft.unnamed and component not in draft.named - orphans
+                    if is_free or _are_unchanged(draft.drawn_from, base_tree, head_tree):
+                        workloads[base_name, component] = name
         return workloads
 
     def head_with_base_loads_and_slos(
@@ -118,6 +130,10 @@ class ManifestChanges:
                 if restored != head:
                     changed[name] = restored
         return with_data(self._head_sources, changed)
+
+
+def _are_unchanged(files: Iterable[str], base_tree: Tree, head_tree: Tree) -> bool:
+    return all(head_tree.is_file(file) and head_tree.content(file) == base_tree.content(file) for file in files)
 
 
 def _undeclared_calls(base: Data, base_draft: JoinedManifest, head_draft: JoinedManifest) -> Data:

@@ -49,12 +49,18 @@ class RejectionError(Exception):
         self.path = path
 
 
+class UnwritableError(RejectionError):
+    """An answer can't be written into the manifest's text. Only `--fix` finds that out, and a check doesn't."""
+
+
 class PastedAnswer(Struct, frozen=True):
     """An answer that can be recorded at `path` in the manifest. `text` is its value as YAML, with any comments."""
 
     path: Path
     value: Any
     text: str
+    adds_origin: bool = False
+    """Whether it declares an inferred call, and so comes with an entry in `origins` that keeps the call unrated."""
 
     def parsed(self) -> Document:
         """Return a document whose only field has the answer's text."""
@@ -146,13 +152,15 @@ def _read_answer(line: PastedLine, manifest: Document, joined: Document) -> tupl
             value = _respelt(value, written_path, excerpt)
             answered, written_path = _added(path, value, manifest, joined)
         _reject_invalid(_excerpt(answered, written_path))
+    unmarked = answered
     answered = _with_call_still_unrated(path, answered, joined)
+    adds_origin = answered.data != unmarked.data
     changes_manifest = value_at(answered.data, written_path) != value_at(manifest.data, written_path)
     if changes_manifest:
         _reject_if_inside_anchor(written_path, manifest)
     if topic := _new_dead_letter_topic(path, value, joined):
         answered, _ = _added(topic, {}, answered, joined)
-    return PastedAnswer(written_path, value, text), answered
+    return PastedAnswer(written_path, value, text, adds_origin), answered
 
 
 def _new_dead_letter_topic(path: Path, value: object, joined: Document) -> Path:
@@ -198,10 +206,10 @@ def _added(path: Path, value: Any, manifest: Document, joined: Document) -> tupl
 
 
 def _resolves_mismatch(path: Path, value: Any, joined: Document) -> bool:
-    """Return whether the value replaces one that has no effect: a name that no file has, or what a file overrides."""
+    """Return whether the value replaces a link to a workload, or a value that a deployment file overrides."""
     if joined.layers is None:
         return False
-    if any(path == (*orphan.path, DEPLOYED) for orphan in joined.layers.orphans):
+    if path[0] in COMPONENTS and path[2:] == (DEPLOYED,):
         return True
     overridden = (copy for copy in joined.layers.copies if path == copy.path and copy.deployed)
     return any(parse_value(path[-1], copy.deployed) == value for copy in overridden)

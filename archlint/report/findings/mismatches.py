@@ -27,10 +27,9 @@ def mismatch_block(finding: ReportedFinding, options: RenderOptions) -> list[str
         else:
             lines += paragraph(f"{with_full_stop(member.message)} {member.first_step}", options)
     if answered := [member for member in members if member.answer_line]:
-        hints = dict.fromkeys(member.hint for member in answered)
-        lines += paragraph(
-            " ".join(("Fix:", _how_to_paste(finding.file, len(answered), options), *hints)), options, "help"
-        )
+        for hint in dict.fromkeys(member.hint for member in answered if member.hint):
+            lines += paragraph(hint, options)
+        lines += paragraph(f"Fix: {_how_to_paste(finding.file, len(answered), options)}", options, "help")
     for assumption in dict.fromkeys(text for member in members for text in member.assumptions):
         lines += paragraph(f"Assumes: {assumption}.", options, "faint")
     if finding.how_to_accept:
