@@ -36,6 +36,8 @@ class Scope(Struct, frozen=True):
 
 class _Application(Struct, frozen=True):
     folder: PurePath
+    home: PurePath
+    """The chart or folder in `folder` that defines its components."""
     parts: list[Candidate]
 
     @property
@@ -56,13 +58,14 @@ def scope_of(joined: JoinedManifest) -> Scope:
     ranked = sorted(applications, key=lambda application: -_explained(application, declared))
 
     own = _named_folders(joined, applications) or _explaining_folder(ranked, declared)
-    rest = [application for application in ranked if not any(map(application.folder.is_relative_to, own))]
+    rest = [application for application in ranked if not any(map(application.home.is_relative_to, own))]
     # The manifest describes these too: shared datastores, or services that have a folder each.
     described = [application for application in rest if _is_described(application, linked, declared)]
     foreign = [application for application in rest if application not in described and application.services]
     if own:
         is_mixed = len(foreign) > 1 or any(application.count_of(linked) for application in foreign)
-        folders = {*own, *(application.folder for application in described)}
+        shared = [application for application in rest if _may_be_shared(application, own, joined)]
+        folders = {*own, *(application.folder for application in (*described, *shared))}
         return Scope(tuple(sorted(map(PurePath.as_posix, folders)))) if is_mixed else Scope()
     whole = [application for application in foreign if len(application.parts) > 1]
     is_mostly_described = 2 * sum(application.count_of(linked) for application in described) > len(declared)
@@ -100,7 +103,7 @@ def _applications(imported: Imported) -> list[_Application]:
             steps = PurePath(origin.file.name).parent.parts
             chart = steps[: steps.index("templates")] if "templates" in steps else steps
             by_folder.setdefault(PurePath(*chart), []).append(part)
-    return [_Application(_widest(folder, by_folder), parts) for folder, parts in by_folder.items()]
+    return [_Application(_widest(folder, by_folder), folder, parts) for folder, parts in by_folder.items()]
 
 
 def _widest(folder: PurePath, folders: Iterable[PurePath]) -> PurePath:
@@ -140,6 +143,13 @@ def _explained(application: _Application, declared: list[Candidate]) -> int:
                 free.remove(part)
                 break
     return len(application.parts) - len(free)
+
+
+def _may_be_shared(application: _Application, own: set[PurePath], joined: JoinedManifest) -> bool:
+    """Return whether it is infrastructure that the manifest may use. A folder beside its own is another application."""
+    guesses = {orphan.likely for orphan in joined.layers.orphans}
+    is_sibling = any(application.folder.parent == folder.parent for folder in own if folder.parent.name)
+    return not application.services and not is_sibling and application.count_of(guesses) > 0
 
 
 def _is_described(application: _Application, linked: set[str], declared: list[Candidate]) -> bool:

@@ -158,7 +158,7 @@ def _suggestion(orphan: Orphan) -> str:
         return ""
     if orphan.is_certain:
         return f". Only '{orphan.likely}' fits"
-    return f". Best guess: '{orphan.likely}' ({', '.join(orphan.signs) or 'the only one left'})"
+    return f". Best guess: '{orphan.likely}' ({', '.join(orphan.signs) or 'weak evidence'})"
 
 
 def _paste(line: str) -> str:

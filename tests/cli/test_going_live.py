@@ -264,3 +264,197 @@ def test_many_unrelated_components_get_no_questions(archlint, count, is_asked):
     write({MANIFEST: LIVE + WEB} | compose("web", **stores))
     lines = printed_lines(archlint("check", "--show-unknown").out)
     assert any("other-" in line for line in lines) is is_asked
+
+
+def workload(name, image="example/app:1", replicas=1, namespace="default", **variables):
+    container = {"name": name, "image": image, "env": [{"name": key, "value": url} for key, url in variables.items()]}
+    labels = {"app": name}
+    template = {"metadata": {"labels": labels}, "spec": {"containers": [container]}}
+    spec = {"replicas": replicas, "selector": {"matchLabels": labels}, "template": template}
+    metadata = {"name": name, "namespace": namespace}
+    return yaml.safe_dump({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "spec": spec})
+
+
+def application(folder, *names, namespace=None):
+    namespace = namespace or folder.rpartition("/")[2]
+    return {f"{folder}/{name}.yaml": workload(name, namespace=namespace) for name in names}
+
+
+def guesses(screen):
+    pairs = (line.strip().split(".deployed: ") for line in printed_lines(screen) if ".deployed: " in line)
+    return {route.rpartition(".")[2]: name for route, name in pairs}
+
+
+CRON = """\
+apiVersion: batch/v1
+kind: CronJob
+metadata: {name: dump}
+spec:
+  schedule: "0 3 * * *"
+  jobTemplate: {spec: {template: {spec: {containers: [{name: dump, image: "example/dump:1"}]}}}}
+"""
+OPENAPI = "openapi: 3.0.0\ninfo: {title: Shop API, version: '1'}\npaths: {/a: {get: {responses: {'200': {}}}}}\n"
+USES_TWO = {"image": "example/app:1", "environment": {"DATABASE_URL": "postgres://two/app"}}
+
+
+@pytest.mark.parametrize(
+    ("components", "files", "expected"),
+    [
+        (
+            "services: {front: {replicas: 4}, back: {replicas: 2}}",
+            {"a.yaml": workload("one", replicas=2), "b.yaml": workload("two", replicas=4)},
+            {"front": "two", "back": "one"},
+        ),
+        (
+            "datastores: {index: {technology: solr}}",
+            {"a.yaml": workload("one"), "b.yaml": workload("two", "example/shop-solr:1")},
+            {"index": "two"},
+        ),
+        (
+            "services: {web: {calls: [main]}}\ndatastores: {main: {technology: postgresql}}",
+            compose(web=USES_TWO, one=POSTGRES, two=POSTGRES),
+            {"main": "two"},
+        ),
+        ("jobs: {backup: {every: 1d}}", {"a.yaml": workload("backup-ui"), "b.yaml": CRON}, {"backup": "dump"}),
+        ("services: {api: {}}", compose("store") | {"openapi.yaml": OPENAPI}, {"api": "store"}),
+        ("services: {mailer: {}}", compose("one", "two"), {"mailer": "elsewhere"}),
+    ],
+    ids=["replicas", "image", "calls", "job", "not deployed", "no evidence"],
+)
+def test_the_line_has_the_best_guess(go_live, components, files, expected):
+    assert guesses(go_live({MANIFEST: f"{HEAD}{components}\n"} | files)) == expected
+    assert not links()
+
+
+def test_unclaimed_workloads_are_listed_once(go_live):
+    screen = go_live({MANIFEST: HEAD + "services: {mailer: {}, search: {}}\n"} | compose("left-1", "left-2"))
+    assert screen.count("left-1") == screen.count("left-2") == 1
+
+
+INGRESS = """\
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: web}
+spec: {ingressClassName: nginx, defaultBackend: {service: {name: web, port: {number: 80}}}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: web}
+spec: {selector: {app: web}, ports: [{port: 80}]}
+"""
+
+
+@pytest.mark.parametrize(("fields", "is_linked"), [("technology: nginx", True), ("kind: cdn", False)])
+def test_a_network_is_linked_if_one_fits(go_live, fields, is_linked):
+    manifest = f"{HEAD}services: {{web: {{}}}}\nnetworks: {{edge: {{{fields}}}}}\n"
+    go_live({MANIFEST: manifest, "web.yaml": workload("web"), "ingress.yaml": INGRESS})
+    assert ("deployed" in data()["networks"]["edge"]) is is_linked
+    assert not mismatches()
+
+
+THREE = HEAD + "services: {web: {}, worker: {}, mailer: {}}\n"
+OTHERS = (
+    application("apps/blog", "web", "feeds", "images")
+    | application("apps/wiki", "worker", "pages", "index")
+    | application("apps/chat", "rooms", "calls", "files")
+)
+
+
+@pytest.mark.parametrize(
+    ("files", "from_value"),
+    [
+        (OTHERS | application("apps/shop", "store", "tasks"), {"auto": "apps/shop"}),
+        (OTHERS | application("apps/x", "store", "tasks", namespace="shop"), {"auto": "apps/x"}),
+        (OTHERS | application("apps/x/base", "x-web", "x-worker", "x-mailer", namespace="x"), {"auto": "apps/x"}),
+        (application("deploy/shop", "web", "worker"), "auto"),
+        (application("k8s/web", "web") | application("k8s/worker", "worker") | application("k8s/x", "x"), "auto"),
+    ],
+    ids=["folder", "namespace", "components", "one application", "a folder for each service"],
+)
+def test_a_monorepo_is_read_for_one_application(go_live, files, from_value):
+    go_live({MANIFEST: THREE} | files)
+    assert data()["from"] == from_value
+
+
+def test_shared_infrastructure_stays_in_from(go_live):
+    go_live({MANIFEST: SHOP, "infra/main.tf": RDS} | OTHERS | application("apps/shop", "store"))
+    assert data()["from"] == {"auto": ["apps/shop", "infra"]}
+
+
+ARGO = """\
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {{name: {name}}}
+spec:
+  destination: {{namespace: {name}}}
+  source: {{repoURL: "https://example.com/ops.git", path: apps/{name}{helm}}}
+"""
+
+
+def test_values_from_outside_the_folder_are_kept(go_live):
+    chart = {
+        "apps/shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+        "apps/shop/values.yaml": "count: 1\n",
+        "apps/shop/templates/web.yaml": workload("store", replicas=77).replace("77", "{{ .Values.count }}"),
+        "argo/shop.yaml": ARGO.format(name="shop", helm=", helm: {valuesObject: {count: 3}}"),
+    }
+    others = {f"argo/{name}.yaml": ARGO.format(name=name, helm="") for name in ("blog", "wiki", "chat")}
+    go_live({MANIFEST: HEAD + "services: {store: {replicas: 3}}\n"} | chart | others | OTHERS)
+    assert data()["from"] == {"auto": ["apps/shop", "argo/shop.yaml"]}
+    assert not mismatches()
+
+
+def test_nothing_is_linked_across_applications(archlint):
+    write({MANIFEST: THREE} | OTHERS)
+    result = archlint("init", "--live")
+    assert (result.code, Path(MANIFEST).read_text()) == (2, THREE)
+    assert "archlint init --live apps/" in result.err
+
+
+@pytest.mark.parametrize("head", [HEAD, LIVE])
+def test_a_manifest_above_the_folder_is_converted(go_live, head):
+    go_live({MANIFEST: THREE.replace(HEAD, head)} | OTHERS | application("apps/shop", "store"), "apps/shop")
+    assert data()["from"] == {"auto": "apps/shop"}
+    assert not Path("apps/shop", MANIFEST).exists()
+
+
+@pytest.mark.parametrize(
+    ("from_line", "arguments"), [("", ("--name", "wiki")), ("from: {auto: apps/blog}\n", ()), ("from: auto\n", ())]
+)
+def test_a_folder_can_get_a_second_manifest(archlint, from_line, arguments):
+    manifest = f"{HEAD}{from_line}services: {{web: {{}}}}\n"
+    write({MANIFEST: manifest} | OTHERS)
+    assert archlint("init", "--live", "apps/wiki", *arguments).code == 0
+    assert Path(MANIFEST).read_text() == manifest
+    assert Path("apps/wiki", MANIFEST).exists()
+
+
+@pytest.mark.parametrize("old", ["", "deployed: elsewhere, ", "deployed: gone, ", "deployed: one, "])
+def test_a_pasted_link_replaces_the_old_one_and_passes_the_gate(archlint, old):
+    manifest = f"{LIVE}flows: {{buy: {{entry: web}}}}\nservices:\n  web: {{{old}replicas: 3}}\n"
+    commit({MANIFEST: manifest, "a.yaml": workload("one", replicas=3), "b.yaml": workload("two")})
+    write({MANIFEST: manifest + "services.web.deployed: two\n"})
+    archlint("check", "--fix")
+    assert (links(), mismatches()) == ({"web": "two"}, ["services.web.replicas"])
+    result = archlint("gate", "HEAD")
+    assert result.code == 0, result.out
+
+
+def test_a_move_to_a_weaker_workload_blocks(archlint):
+    manifest = f"{LIVE}flows: {{buy: {{entry: web}}}}\nservices:\n  web: {{deployed: one}}\n"
+    commit({MANIFEST: manifest, "a.yaml": workload("one", replicas=3), "b.yaml": workload("two")})
+    Path("a.yaml").unlink()
+    write({MANIFEST: manifest.replace("one", "two")})
+    assert archlint("gate", "HEAD").code == 1
+
+
+def test_a_rejected_answer_is_reported_once(archlint):
+    write({MANIFEST: DIFFERENT + "services.web.replicas: 6\n"} | DIFFERENT_FILES)
+    result = archlint("check", "--fix")
+    assert "services.web.replicas" in result.out
+    assert "services.web.replicas" not in result.err
+
+
+def test_fix_names_the_component_of_each_removed_value(archlint):
+    write({MANIFEST: f"{LIVE}{WEB}"} | compose("web"))
+    assert "web:" in archlint("check", "--fix").err

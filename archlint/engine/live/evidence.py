@@ -14,6 +14,7 @@ from archlint.engine.live.doubts import outside_production
 from archlint.importers import DEPLOYED
 from archlint.importers.drafting.technologies import is_known_tool
 from archlint.importers.importing import Imported
+from archlint.importers.selection.environments import stage_in
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.matching import components_of
 from archlint.manifest.references import references
@@ -24,7 +25,9 @@ Signs = dict[str, float]
 """The weight of each sign, by what a report calls it. A negative one speaks against the pair."""
 
 _STORES = ("datastores", "caches", "brokers")
-_MIN_SPELLING_RATIO = 0.75
+_MISSPELT = 0.75
+_SIMILAR = 0.55
+"""The shares of letters that two names must have in common."""
 
 
 class Candidate(Struct, frozen=True):
@@ -41,6 +44,8 @@ class Candidate(Struct, frozen=True):
     image: tuple[str, ...] = ()
     """The words of its image's name."""
     is_tool: bool = False
+    is_doubted: bool = False
+    """Whether its file may not be what production gets."""
     is_entry: bool = False
     takes_requests: bool | None = None
 
@@ -101,7 +106,8 @@ def declared_components(stated: dict[str, Any]) -> dict[str, Candidate]:
 def deployed_components(imported: Imported) -> dict[str, Candidate]:
     """Return the drafted components that run in production, by name. An API description, for one, deploys nothing."""
     programs = {program.component: program for program in imported.production.programs}
-    left_out = outside_production(imported) | {path[1] for path in imported.finished.stand_ins}
+    doubted = outside_production(imported)
+    left_out = {path[1] for path in imported.finished.stand_ins}.union(filter(stage_in, doubted))
     entries = set(imported.entries)
     deployed = {}
     for part in _candidates(imported.loaded.document.data or {}):
@@ -119,6 +125,7 @@ def deployed_components(imported: Imported) -> dict[str, Candidate]:
             part,
             image=words(image.partition("@")[0].rpartition("/")[2].partition(":")[0]),
             is_tool=is_known_tool(part.name, image),
+            is_doubted=part.name in doubted,
             is_entry=part.name in entries,
             takes_requests=takes_requests,
         )
@@ -160,13 +167,15 @@ def _signs_in_name(declared: Candidate, part: Candidate) -> Signs:
         return {NAME: 6}
     # `deployed` may hold the name that the workload had before.
     names = (declared.name, declared.fields.get("deployed", declared.name))
-    is_misspelt = any(SequenceMatcher(None, name, part.name).ratio() >= _MIN_SPELLING_RATIO for name in names)
-    if is_misspelt or "".join(declared.words) in "".join(part.words):
+    likeness = max(SequenceMatcher(None, name, part.name).ratio() for name in names)
+    if likeness >= _MISSPELT or "".join(declared.words) in "".join(part.words):
         return {NAME: 4}
     if set(declared.words) <= set(part.image):
         return {"image": 3}
     own_words = {word for name in names for word in words(name)}
-    return {} if own_words.isdisjoint(part.words) else {NAME: 2}
+    if not own_words.isdisjoint(part.words):
+        return {NAME: 2}
+    return {NAME: 1} if likeness >= _SIMILAR else {}
 
 
 def _is_of_its_kind(declared: Candidate, part: Candidate, signs: Signs) -> bool:
@@ -174,9 +183,8 @@ def _is_of_its_kind(declared: Candidate, part: Candidate, signs: Signs) -> bool:
     has_name = signs.get(NAME, 0) > 2
     if "networks" in (declared.section, part.section):
         kinds = {declared.fields.get("kind"), part.fields.get("kind")} - {None}
-        return (
-            declared.section == part.section and technology >= 0 and (technology > 0 or (has_name and len(kinds) < 2))
-        )
+        is_namesake = has_name and technology == 0 and len(kinds) < 2
+        return declared.section == part.section and (technology > 0 or is_namesake)
     if part.is_tool and not declared.is_tool and part.words != declared.words and technology <= 0:
         return False
     if declared.is_store and part.is_store:

@@ -119,7 +119,7 @@ class _Suggester:
         part = self._parts[pair[1]]
         is_other_kind = orphan.section != part.section and not (orphan.is_store and part.is_store)
         other_words = set(part.words) - set(orphan.words) - self._neutral_words
-        return is_other_kind, -self._score(pair), len(other_words), len(part.name)
+        return is_other_kind, part.is_doubted - self._score(pair), len(other_words), len(part.name)
 
     def _open_pairs(self) -> list[Pair]:
         taken = set(self.guesses.values())
@@ -136,12 +136,14 @@ class _Suggester:
         return None
 
     def _last_pair(self) -> Pair | None:
-        """Return a component and a workload that are each other's only option, if nothing speaks against them."""
+        """Return a component and a workload that fit each other better than anything else, however weak the signs."""
         pairs = [pair for pair in self._open_pairs() if self._score(pair) >= 0]
-        names = Counter(name for name, _ in pairs)
-        parts = Counter(part for _, part in pairs)
-        only = (pair for pair in pairs if names[pair[0]] == parts[pair[1]] == 1)
-        return next((pair for pair in only if not self._is_of_another_application(pair)), None)
+        pairs = sorted((pair for pair in pairs if not self._is_of_another_application(pair)), key=self._rank)
+        for pair in pairs:
+            rivals = (other for other in pairs if other != pair and (other[0] == pair[0] or other[1] == pair[1]))
+            if all(self._score(rival) < self._score(pair) for rival in rivals):
+                return pair
+        return None
 
     def _add_calls(self, pair: Pair) -> None:
         """Add a sign to each pair that both the manifest and the files link to this one, in the same direction."""
@@ -157,6 +159,7 @@ class _Suggester:
         pairs = (pair for pair in self._signs if pair[0] == orphan.name and self._score(pair) >= _MIN_SCORE)
         parts = [self._parts[pair[1]] for pair in pairs if not self._is_of_another_application(pair)]
         parts = [part for part in parts if part.section == orphan.section or (part.is_store and orphan.is_store)]
+        parts = [part for part in parts if not part.is_doubted]
         named = {part.name for part in parts if part.has_name_of(orphan)}
         if named or orphan.section in ("services", "jobs"):
             return named

@@ -102,11 +102,8 @@ class ManifestChanges:
             for section in base.keys() & COMPONENT_SECTIONS:
                 for component, fields in mappings_in(base[section]):
                     name = value_at(head, (section, component, DEPLOYED))
-                    if (
-                        not isinstance(name, str)
-                        or name == fields.get(DEPLOYED)
-                        or name not in draft.imported.source_of
-                    ):
+                    is_deployed = isinstance(name, str) and name in draft.imported.source_of
+                    if not is_deployed or name == fields.get(DEPLOYED):
                         continue
                     is_free = name in draft.unnamed and component not in draft.named - orphans
                     if is_free or _are_unchanged(draft.drawn_from, base_tree, head_tree):
