@@ -128,13 +128,21 @@ def _narrowed(wide: _Reading, read_with: Callable[[FromValue], _Reading]) -> _Re
     # Files outside the folders may set the application's values, as an Argo CD Application does.
     needed = files_of(wide.draft.imported, scope.folders)
     outside = sorted(file for file in needed if not any(map(PurePath(file).is_relative_to, scope.folders)))
-    choices = [{AUTO: paths((*scope.folders, *outside))}]
+    choices = [{AUTO: paths(scope.folders)}]
     if outside:
-        choices.append({AUTO: paths(scope.folders), "values": paths(outside)})
+        beside = dict.fromkeys(os.path.dirname(file) or os.curdir for file in outside)
+        choices = [{AUTO: paths((*scope.folders, *beside))}, {AUTO: paths(scope.folders), "values": paths(outside)}]
     for reading in map(read_with, choices):
         is_read = reading.joined.manifest is not None and not reading.draft.gap
-        if is_read and needed <= files_of(reading.draft.imported, scope.folders):
+        is_complete = is_read and needed <= files_of(reading.draft.imported, scope.folders)
+        if is_complete and not (outside and scope_of(reading.draft).folders):
             return reading
+    if scope.crossed:
+        raise UsageError(
+            f"{name} was not changed, because its names also match workloads in {first_few(scope.crossed, 3)}, and "
+            f"{first_few(scope.folders, 3)} gives other values if it is read alone. Pass its values, as in "
+            f"`archlint init --live {shell_words(scope.folders[0])} --values FILE`"
+        )
     return wide
 
 

@@ -28,9 +28,11 @@ class Scope(Struct, frozen=True):
     """The `folders` to read for a manifest; empty to read everything.
 
     If it is unclear which application is the manifest's, `options` has the folders of all, the likeliest first.
+    `crossed` are the other applications that components would be linked to if everything were read.
     """
 
     folders: tuple[str, ...] = ()
+    crossed: tuple[str, ...] = ()
     options: tuple[str, ...] = ()
 
 
@@ -63,10 +65,12 @@ def scope_of(joined: JoinedManifest) -> Scope:
     described = [application for application in rest if _is_described(application, linked, declared)]
     foreign = [application for application in rest if application not in described and application.services]
     if own:
-        is_mixed = len(foreign) > 1 or any(application.count_of(linked) for application in foreign)
+        crossed = tuple(application.folder.as_posix() for application in foreign if application.count_of(linked))
         shared = [application for application in rest if _may_be_shared(application, own, joined)]
         folders = {*own, *(application.folder for application in (*described, *shared))}
-        return Scope(tuple(sorted(map(PurePath.as_posix, folders)))) if is_mixed else Scope()
+        return (
+            Scope(tuple(sorted(map(PurePath.as_posix, folders))), crossed) if crossed or len(foreign) > 1 else Scope()
+        )
     whole = [application for application in foreign if len(application.parts) > 1]
     is_mostly_described = 2 * sum(application.count_of(linked) for application in described) > len(declared)
     is_small_part = sum(len(application.parts) for application in whole) > 2 * len(declared)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 
 from msgspec.structs import replace
@@ -19,6 +19,7 @@ from archlint.gate.snapshots.manifest_facts import ManifestChanges
 from archlint.gate.snapshots.revision_snapshot import RevisionSnapshot
 from archlint.gate.snapshots.rewriting import Rewrite, rewritten_sources
 from archlint.manifest.text.decoding import decode
+lazy from archlint.engine.live.joining import JoinedManifest
 lazy from archlint.engine.request import Request
 lazy from archlint.files.revision import Difference, Revision
 lazy from archlint.gate.cached_snapshots import CachedSnapshots
@@ -83,7 +84,8 @@ def check_revisions(
         return _check_with_added_loads((trial_request, sources), joined, check_snapshot, admit_all)
 
     # 3. Check the head, and pair its elements with those of the base.
-    head_request = head_request.with_side(drafts_before=tuple(base.drafts.items()))
+    drafts_before = _drafts_with_corrected_links(base, documented_base, workloads)
+    head_request = head_request.with_side(drafts_before=tuple(drafts_before.items()))
     head = _check_with_added_loads((head_request, head_sources), joined, check_snapshot, admission.classify)
     # A path that only one revision's roots apply must not count as a root of its own in the other, so start again.
     if _may_apply_other_paths(base, head):
@@ -127,6 +129,17 @@ def check_revisions(
     copies = EditedCopies(base_with_new_entries, head_with_base_loads_and_slos, head_with_base_values)
     check_base_with = partial(_check_base_with, documented_base, load_base, check_snapshot)
     return RevisionPair(context, edits, documented_base, check_base_with, check_head_with, copies, joined)
+
+
+def _drafts_with_corrected_links(
+    base: RevisionSnapshot, documented_base: RevisionSnapshot, workloads: Iterable[tuple[str, str]]
+) -> dict[str, JoinedManifest]:
+    """Return the base's drafts, with the head's link wherever that only corrects one, so that no traffic moves."""
+    corrected = {file for file, name in workloads if file in base.drafts and name in base.drafts[file].addresses}
+    return {
+        file: documented_base.drafts.get(file, draft) if file in corrected else draft
+        for file, draft in base.drafts.items()
+    }
 
 
 def _may_apply_other_paths(base: RevisionSnapshot, head: RevisionSnapshot) -> bool:

@@ -400,7 +400,7 @@ def test_values_from_outside_the_folder_are_kept(go_live):
     }
     others = {f"argo/{name}.yaml": ARGO.format(name=name, helm="") for name in ("blog", "wiki", "chat")}
     go_live({MANIFEST: HEAD + "services: {store: {replicas: 3}}\n"} | chart | others | OTHERS)
-    assert data()["from"] == {"auto": ["apps/shop", "argo/shop.yaml"]}
+    assert data()["from"] == "auto"  # read alone, the chart would have 1 replica
     assert not mismatches()
 
 

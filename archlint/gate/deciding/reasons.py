@@ -103,12 +103,21 @@ def _is_only_documented(finding: ReportedFinding, change: RevisionPair) -> bool:
     """Return whether the base files would have had the finding with the facts that the change adds."""
     is_first_live_manifest = change.matching_as_written.pair(finding.system).base_draft is None
     # A finding without harm is a mistake in the manifest itself. It is new, unless the whole manifest is.
-    can_have_existed = bool(finding.harm) or is_first_live_manifest
+    can_have_existed = bool(finding.harm) or is_first_live_manifest or _is_newly_linked(finding, change)
     with_documented_base = change.matching
     existed = with_documented_base.existed_before(finding) and can_have_existed
     if not existed and not _follows_from_declared_values(finding, change):
         return False
     return not _is_harm_of_new_system(finding, change)
+
+
+def _is_newly_linked(finding: ReportedFinding, change: RevisionPair) -> bool:
+    """Return whether the finding's component has a workload that it didn't have in the base manifest."""
+    pair = change.matching_as_written.pair(finding.system)
+    if pair.base_draft is None or pair.head_draft is None:
+        return False
+    address = pair.head_draft.addresses.get(finding.component)
+    return address is not None and address != pair.base_draft.addresses.get(finding.component)
 
 
 def _follows_from_declared_values(finding: ReportedFinding, change: RevisionPair) -> bool:

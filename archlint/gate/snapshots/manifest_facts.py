@@ -98,14 +98,13 @@ class ManifestChanges:
             draft = base_drafts.get(base_name)
             if draft is None:
                 continue
-            orphans = {orphan.path[1] for orphan in draft.layers.orphans}
             for section in base.keys() & COMPONENT_SECTIONS:
                 for component, fields in mappings_in(base[section]):
                     name = value_at(head, (section, component, DEPLOYED))
                     is_deployed = isinstance(name, str) and name in draft.imported.source_of
                     if not is_deployed or name == fields.get(DEPLOYED):
                         continue
-                    is_free = name in draft.unnamed and component not in draft.named - orphans
+                    is_free = name in draft.unnamed and component not in draft.addresses
                     if is_free or _are_unchanged(draft.drawn_from, base_tree, head_tree):
                         workloads[base_name, component] = name
         return workloads
