@@ -477,9 +477,17 @@ def _notes_to_show(report: Report, format: str) -> Sequence[str]:
     # Without a workload or a verdict, an importer's notes may be all that says why.
     if format == "text" and report.since is None and report.summary.has_workload and not report.summary.no_verdict:
         notes = tuple(note for note in notes if not note.is_detail)
+    if format != "full" and not _may_need_ignore(report):
+        notes = tuple(note for note in notes if not (note.is_detail and note.kind == SETUP))
     if format == "text" and report.inventory is not None:
         return _first_notes(notes)
     return [note.text for note in notes]
+
+
+def _may_need_ignore(report: Report) -> bool:
+    """Return whether the report has a warning or an error, or an ignore or a waiver that doesn't count."""
+    has_refusal = (row.is_refusal for finding in report.unsuppressed for row in finding.evidence)
+    return bool(report.summary.error or report.summary.warning) or any(has_refusal)
 
 
 def _write_reports(

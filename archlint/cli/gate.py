@@ -32,6 +32,7 @@ _STANDARD_STREAMS = (0, 1, 2)
 _NO_NEW_IGNORES = Note(
     "new ignores and waivers need `--allow-new-ignores` here, because archlint can't rule out a fork",
     kind=SETUP,
+    is_detail=True,
 )
 _OPTION_OVERRIDES: dict[str | None, dict[str, Any]] = {
     "fail_on": {"default": _FAIL_ON},

@@ -25,7 +25,10 @@ class Note(Struct, frozen=True):
     folded: int = 0
     """How many more notes of its kind this one stands for."""
     is_detail: bool = False
-    """Whether it only says how an importer read a line. An audit shows such notes with `--format full`."""
+    """Whether it only says how an importer read a line. An audit shows such notes with `--format full`.
+
+    A detail of the `SETUP` is about ignores, so the gate only prints it where one may be needed.
+    """
 
     @property
     def is_on_whole_line(self) -> bool:

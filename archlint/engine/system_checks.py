@@ -26,7 +26,7 @@ from archlint.system.workspace import Workspace, link
 lazy from archlint.engine.configuration.settings import Settings, SettingsOf
 lazy from archlint.engine.request import Request
 lazy from archlint.engine.running.file_checks import FileSubjects
-lazy from archlint.engine.running.guesses import lower_findings_from_guesses
+lazy from archlint.engine.running.guesses import lower_findings_from_guesses, name_inferred_calls
 lazy from archlint.engine.running.origins import Origins
 lazy from archlint.system.elements import Element, Path, System
 
@@ -165,14 +165,18 @@ class SystemChecker:
     def _lower_for_inferred_links(
         self, outcomes: Outcomes, origins: Origins, settings: Settings, systems: list[System]
     ) -> Outcomes:
-        """Lower what rests on a guessed link to info, and what rests on a mere address to a warning."""
+        """Lower what rests on a guessed link to info, and what rests on a mere address to a warning that says so."""
         for links, floor in ((origins.guessed, Severity.INFO), (origins.unconfirmed, Severity.WARNING)):
-            codes = {raised.check.code for raised in outcomes.raised if raised.severity > floor and raised.check.harm}
+            names_calls = floor == Severity.WARNING and not self._is_trial and links != origins.guessed
+            above = Severity.INFO if names_calls else floor
+            codes = {raised.check.code for raised in outcomes.raised if raised.severity > above and raised.check.harm}
             certain = self._without_links(links, floor) if links and codes else None
             if certain is not None:
                 rerun = self._run_selected_checks(settings, systems, codes, certain)
                 rerun = _apply_configured_profile(settings, rerun, certain)
                 outcomes = lower_findings_from_guesses(outcomes, rerun, links, floor)
+                if names_calls:
+                    outcomes = name_inferred_calls(outcomes, rerun, links)
         return outcomes
 
     def _without_links(self, links: Mapping[System, list[Path]], floor: Severity) -> Analyses | None:

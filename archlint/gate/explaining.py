@@ -39,6 +39,8 @@ def _with_revert_advice(finding: ReportedFinding, change: RevisionPair) -> Repor
 
 def _with_new_harm(finding: ReportedFinding, new_findings: NewFindings) -> ReportedFinding:
     """Return an existing finding with its new harm and the edits behind that, even if it is suppressed."""
-    remarks = remarks_on(new_findings.newly_affected(finding))
+    remarks = remarks_on(
+        finding, new_findings.newly_affected(finding), is_documented=new_findings.is_documented(finding)
+    )
     edits = new_findings.change.with_edits(replace(finding, suppressed=None)).edits
     return with_first_remarks(replace(finding, edits=edits), *map(FindingRemark, remarks))

@@ -44,7 +44,7 @@ def footer(report: Report, options: RenderOptions, *, wraps: bool = False) -> st
         lines += lines_of(counts_line(report.summary))
     elif report.since is None or not report.since.is_same or report.unsuppressed:
         # The counts are left out only for an empty change without findings.
-        lines.append(counts_line(report.summary, options.color))
+        lines.append(counts_line(report.summary, options.color, has_existing=bool(_existing_count(report))))
     lines += not_checked_lines(report, options)
     lines += lines_of(*inventory_lines(report), *production_lines(report), scope_line(report), verdict)
     return "\n".join(lines) + "\n"
@@ -154,15 +154,21 @@ def advice_suffix(count: int, separator: str = "; ") -> str:
     return f"{separator}{count:,} as advice" if count else ""
 
 
-def counts_line(summary: Summary, color: bool = False, *, reason_label: str = "no verdict: ") -> str:
-    """Return the numbers of findings, files and components, or why there is no verdict."""
+def counts_line(
+    summary: Summary, color: bool = False, *, reason_label: str = "no verdict: ", has_existing: bool = False
+) -> str:
+    """Return the numbers of findings, files and components, or why there is no verdict.
+
+    `has_existing` means that the base of a change has findings which don't count.
+    """
     findings = severity_counts(summary, color)
     if summary.no_verdict:
         return f"{findings}{'; ' if findings else ''}{reason_label}{summary.no_verdict}"
     files = counted(summary.files, "file")
     if summary.read_share < 1 and not findings:
         files = f"what could be read: {files}"
-    start = f"{findings} in " if findings else NO_FINDINGS_IN
+    without_findings = "no new findings in " if has_existing else NO_FINDINGS_IN
+    start = f"{findings} in " if findings else without_findings
     return f"{start}{files}, {counted(summary.components, 'component')}"
 
 
@@ -175,10 +181,20 @@ def environment_suffix(report: Report) -> str:
 
 
 def scope_line(report: Report) -> str:
-    """Return the date of the run, and the numbers of checks and of suppressed findings."""
-    summary = report.summary
-    suppressed = f"; {counted(summary.suppressed, 'finding')} suppressed" if summary.suppressed else ""
-    return f"Ran {counted(summary.checks, 'check')} as of {report.today.isoformat()}{suppressed}."
+    """Return the date of the run, and the numbers of checks, of existing findings and of suppressed ones."""
+    parts = [f"Ran {counted(report.summary.checks, 'check')} as of {report.today.isoformat()}"]
+    if existing := _existing_count(report):
+        parts.append(counted(existing, "existing finding"))
+    if suppressed := report.summary.suppressed - existing:
+        parts.append(f"{counted(suppressed, 'finding')} suppressed")
+    return f"{'; '.join(parts)}."
+
+
+def _existing_count(report: Report) -> int:
+    """Return how many findings don't count only because they aren't new."""
+    if report.since is None:
+        return 0
+    return sum(finding.suppressed is not None and finding.suppressed.by == "new-since" for finding in report.findings)
 
 
 def not_checked_lines(report: Report, options: RenderOptions) -> list[str]:

@@ -163,11 +163,16 @@ def _set_aside_lines(contents: Contents) -> Iterator[str]:
         aside = contents.of(*_SET_ASIDE)
         example = f"{'such as ' if len(aside) > 1 else ''}{aside[0].path}"
         yield f"Skipped: {', '.join(named)} ({example})."
-        for entry in [entry for entry in aside if entry.rule == "development-sign"][:3]:
-            yield f"{entry.path} seems to be for development, because {entry.reason}."
+        yield from development_lines(contents)
     if not contents.has_deployment and (aside := contents.of("other-environment", *_SET_ASIDE)):
         path = _likeliest_production(aside).path
         yield f"If {path} deploys to production, list it under `roles` in the configuration."
+
+
+def development_lines(contents: Contents) -> list[str]:
+    """Return a line for each of the first files that were skipped because they only look like development."""
+    guessed = [entry for entry in contents.of(*_SET_ASIDE) if entry.rule == "development-sign"]
+    return [f"{entry.path} seems to be for development, because {entry.reason}." for entry in guessed[:3]]
 
 
 def _likeliest_production(aside: Sequence[Entry]) -> Entry:

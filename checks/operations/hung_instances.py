@@ -72,6 +72,7 @@ def hung_instance_stays_in_rotation(service: Service, analyses: Analyses) -> Ite
         field="health_check",
         severity=WARNING if analyses.promises.concern(service) else INFO,
         summary=f"'{service.label}' has no health check",
+        shares=(f"probes.{service.label}",),
         message=(
             f"'{service.label}' has no health check, and '{balancer.label}' doesn't declare one. If 1 of the {count} "
             f"'{service.label}' replicas hangs, up to {show(share, 'fraction')} of its requests fail until someone "

@@ -19,8 +19,10 @@ from archlint.report.comment_heading import HEADING_START
 _COLOUR = re.compile(r"\x1b\[[\d;]*m")
 _SEVERITY, _CODE = r"(?:error|warning|info)", r"[A-Z]{2,}\d{3}"
 _FINDING = rf".+:\d+:\d+: {_SEVERITY} {_CODE}"
-_DATED = r"Ran [\d,]+ checks? as of \d{4}-\d\d-\d\d(?:; [\d,]+ findings? suppressed)?\.?"
-_COUNTS = r"(?:[Nn]o findings|[\d,]+ (?:errors?|warnings?|info))(?:[,;.]| in )|[Nn]o verdict: "
+_DATED = (
+    r"Ran [\d,]+ checks? as of \d{4}-\d\d-\d\d(?:; [\d,]+ existing findings?)?(?:; [\d,]+ findings? suppressed)?\.?"
+)
+_COUNTS = r"(?:[Nn]o (?:new )?findings|[\d,]+ (?:errors?|warnings?|info))(?:[,;.]| in )|[Nn]o verdict: "
 _STATUS = r"(?:Passed|Failed|Incomplete|Needs review|No verdict)[.:]"
 
 _STATISTICS_ROW = rf" *[\d,]+  {_CODE}\["

@@ -9,6 +9,8 @@ from __future__ import annotations
 import re
 from collections.abc import Hashable
 
+from msgspec.structs import replace
+
 from archlint.engine.findings.results import ReportedFinding
 from archlint.manifest.field_paths import component_of, item_of
 from archlint.manifest.models import EDGE_KEYS
@@ -32,7 +34,9 @@ def similarity_key(finding: ReportedFinding) -> Hashable:
     refusals = [f"{row.name} {row.text}" for row in finding.evidence if row.is_refusal]
     # The ignores and the offer to revert are left out, because a group prints those of all its members.
     fixes = [alternative.full_text for alternative in finding.alternatives]
-    text = "\n".join([finding.full_message, *fixes, finding.hint, *refusals])
+    # Each member has its own inferred call, which a group names only for the first.
+    masked = replace(finding, inferred_call="*") if finding.inferred_call else finding
+    text = "\n".join([masked.full_message, *fixes, finding.hint, *refusals])
     text = text.replace(f"{finding.file}:{finding.place.line}", "")
     return finding.selector, finding.severity, finding.fails_at_most, finding.cause, _without_subject(text, finding)
 
@@ -40,6 +44,11 @@ def similarity_key(finding: ReportedFinding) -> Hashable:
 def summary_key(finding: ReportedFinding) -> Hashable:
     """Return a key that is equal for findings of one rule whose summaries differ only in their subject."""
     return finding.selector, _without_subject(finding.summary or finding.message, finding)
+
+
+def short_form_key(finding: ReportedFinding) -> Hashable:
+    """Return a key that is equal for findings with the same summary and fix, even if their numbers differ."""
+    return summary_key(finding), finding.severity, finding.fails_at_most, kind_of_fix(finding)
 
 
 def kind_of_fix(finding: ReportedFinding) -> Hashable:

@@ -285,6 +285,7 @@ def _to_reported_finding(raised: Raised) -> ReportedFinding:
         mistake=finding.mistake,
         assumes=_shorten_queue_names(finding.assumes, finding.at.system),
         also_assumes=tuple(_shorten_queue_names(text, finding.at.system) for text in finding.also_assumes),
+        inferred_call=raised.inferred_call,
         source=finding.source,
         origins=raised.origins,
         causes=causes_of(raised, located),

@@ -30,6 +30,8 @@ _TIMEOUT_CAUSE = "call.timeout"
 """The cause of all findings on one call's timeout. It passes to the main finding too, so they stay together."""
 _VALUE_CAUSE_PREFIX = "value."
 """Starts the causes that name a value which each component sets for itself, such as a runtime."""
+_PROBES_CAUSE_PREFIX = "probes."
+"""Starts the cause of the findings which say that a component lacks a probe or a health check."""
 _MISMATCH_CAUSE = "live.mismatch"
 """The cause that all differences between a live manifest and its deployment files share."""
 _SYSTEM_WIDE_FIELDS = frozenset({"failover.proven"})
@@ -127,6 +129,10 @@ def is_cause_of_target(cause: Cause) -> bool:
 def is_about_a_timeout(finding: ReportedFinding) -> bool:
     """Return whether the timeout of the finding's call is among its causes."""
     return any(cause[-1] == _TIMEOUT_CAUSE for cause in finding.causes)
+
+
+def is_missing_probe(finding: ReportedFinding) -> bool:
+    return any(str(cause[-1]).startswith(_PROBES_CAUSE_PREFIX) for cause in finding.causes)
 
 
 def shared_value(cause: Cause) -> str:

@@ -102,6 +102,7 @@ def _redact_finding(finding: ReportedFinding, hide: Hide, hide_in_fix: Hide, hid
         message=hide(finding.message),
         summary=hide(finding.summary),
         assumes=hide(finding.assumes),
+        inferred_call=hide(finding.inferred_call),
         also_assumes=tuple(map(hide, finding.also_assumes)),
         missing_fields=tuple(
             replace(missing, name=hide(missing.name), fields=tuple(map(hide, missing.fields)))

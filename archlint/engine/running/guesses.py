@@ -1,21 +1,24 @@
 """Lowers the severity of findings that depend on guessed calls.
 
 A guessed call may rank a finding, but is never its only reason. An address of the caller's own may be the reason for a
-warning, but not for an error. Neither carries load, which the load model sees to.
+warning, which then names the call, but not for an error. Neither carries load, which the load model sees to.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from operator import attrgetter
 
 from msgspec.structs import replace
 
+from archlint.analysis.requests.paths import with_callers
 from archlint.engine.findings.places import route_of
+from archlint.engine.findings.results import LIVE_MANIFEST
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import lowered_for_guess
-from archlint.plugin import INFO, Finding, Severity
-from archlint.system.elements import Dependency, Path, System
+from archlint.plugin import INFO, WARNING, Finding, Severity
+from archlint.system.elements import Component, Dependency, Element, Path, System
+lazy from archlint.manifest.layers import MISREAD
 
 
 def lower_findings_from_guesses(
@@ -31,19 +34,49 @@ def lower_findings_from_guesses(
         """Return the finding with at most its severity in the second run. If it is lowered, name the guess."""
         if not raised.check.harm or raised.severity <= floor:
             return raised
-        without_guesses = (
-            certain.get(_identity_with_message(raised))
-            or certain.get(_identity(raised))
-            or certain.get(_identity_without_place(raised))
-        )
+        without_guesses = _match(raised, certain)
         if without_guesses is not None and without_guesses.severity >= raised.severity:
             if floor > INFO:  # a message may name a call that is likely to exist
                 return raised
             return replace(raised, finding=_with_certain_wording(raised.finding, without_guesses.finding))
         severity = floor if without_guesses is None else max(floor, without_guesses.severity)
-        return _lower_and_name_guess(raised, severity, _nearest_guess(raised, guessed))
+        edge = _nearest_guess(raised, guessed)
+        if severity > INFO:
+            raised = replace(raised, inferred_call=_assumption_with_denial(edge))
+        else:
+            assumptions = (*raised.finding.also_assumes, _assumption(edge))
+            raised = replace(raised, finding=replace(raised.finding, also_assumes=assumptions))
+        return lowered_for_guess(raised, severity, edge.item.path if edge else None)
 
     return replace(outcomes, raised=list(map(lower_severity, outcomes.raised)))
+
+
+def name_inferred_calls(outcomes: Outcomes, second_run: Outcomes, inferred: Mapping[System, list[Path]]) -> Outcomes:
+    """Return the outcomes in which each warning names the inferred call that it rests on, if there is one.
+
+    It does if it is gone or milder in `second_run`, which lacks these calls, or if it says something else there.
+    """
+    certain = _index_for_matching(second_run.raised, outcomes.raised)
+
+    def with_call(raised: Raised) -> Raised:
+        if not raised.check.harm or raised.severity != WARNING or raised.inferred_call:
+            return raised
+        other = _match(raised, certain)
+        if other is not None and other.severity >= WARNING and other.finding.message == raised.finding.message:
+            return raised
+        edge = _nearest_guess(raised, inferred)
+        return replace(raised, inferred_call=_assumption_with_denial(edge)) if edge else raised
+
+    return replace(outcomes, raised=list(map(with_call, outcomes.raised)))
+
+
+def _match(raised: Raised, index: Mapping[tuple[str, ...], Raised]) -> Raised | None:
+    """Return the same finding of the second run, or None."""
+    return (
+        index.get(_identity_with_message(raised))
+        or index.get(_identity(raised))
+        or index.get(_identity_without_place(raised))
+    )
 
 
 def _index_for_matching(second_run: list[Raised], first_run: list[Raised]) -> dict[tuple[str, ...], Raised]:
@@ -63,13 +96,22 @@ def _index_for_matching(second_run: list[Raised], first_run: list[Raised]) -> di
     return index
 
 
-def _lower_and_name_guess(raised: Raised, severity: Severity, edge: Dependency | None) -> Raised:
-    """Lower the finding to `severity`, and add the guessed dependency to its assumptions."""
-    guess = "a call that archlint only inferred"
-    if edge:
-        guess = f"'{edge.source.label}' depends on '{edge.targets[0].label}' (inferred, not declared)"
-    finding = replace(raised.finding, also_assumes=(*raised.finding.also_assumes, guess))
-    return lowered_for_guess(replace(raised, finding=finding), severity, edge.item.path if edge else None)
+def _assumption(edge: Dependency | None) -> str:
+    if edge is None:
+        return "a call that archlint only inferred"
+    return f"'{edge.source.label}' depends on '{edge.targets[0].label}' (inferred, not declared)"
+
+
+def _assumption_with_denial(edge: Dependency | None) -> str:
+    """Return the assumption that the dependency exists, followed by the edit that denies it."""
+    if edge is None:
+        return _assumption(edge)
+    layers = edge.source.system.document.layers
+    if layers is None or layers.is_exported:
+        return f"{_assumption(edge)}. If not, remove that dependency"
+    route = route_of(edge.item).removeprefix(f"{route_of(edge.source)}.")
+    place = "" if layers.is_written else f" in {LIVE_MANIFEST}"
+    return f"{_assumption(edge)}. If not, set `{MISREAD}: ['{route}']` on '{edge.source.label}'{place}"
 
 
 def _with_certain_wording(finding: Finding, certain: Finding) -> Finding:
@@ -108,12 +150,30 @@ def _identity_without_place(raised: Raised) -> tuple[str, ...]:
 
 
 def _nearest_guess(raised: Raised, guessed: Mapping[System, list[Path]]) -> Dependency | None:
-    """Return a guessed call to or from the finding's component, or None."""
-    element = raised.finding.at
-    component = element.component or getattr(element, "entry", None)
-    edges = (*component.incoming, *component.outgoing) if component else ()
-    guessed_edges: list[Dependency] = [edge for edge in edges if edge.item.path in guessed.get(edge.source.system, ())]
-    for edge in guessed_edges:
-        if edge.item is element:
-            return edge
-    return guessed_edges[0] if guessed_edges else None
+    """Return the guessed call that the finding most likely rests on, or None."""
+
+    def is_guessed(edge: Dependency) -> bool:
+        return edge.item.path in guessed.get(edge.source.system, ())
+
+    finding = raised.finding
+    elements = [finding.at, raised.subject, *finding.concerns, *(related.at for related in finding.related)]
+    edges = list(filter(is_guessed, _edges_around(elements)))
+    own = (edge for element in elements for edge in edges if edge.item is element)
+    # A caller that no flow reaches adds little to a finding.
+    from_flows = (edge for edge in edges if any(caller.entered_by for caller in with_callers([edge.source])))
+    return next(own, None) or next(from_flows, None) or next(iter(edges), None)
+
+
+def _edges_around(elements: list[Element]) -> Iterator[Dependency]:
+    """Yield the edges that lead to the elements' components, then those that lead from them, each nearest first."""
+    owners = (element.component or getattr(element, "entry", None) for element in elements)
+    components: list[Component] = list(dict.fromkeys(filter(None, owners)))
+    # The first component has the risk. The others, such as the entries of its flows, may have unrelated callers.
+    for component in with_callers(components[:1]):
+        yield from component.incoming
+    seen = set(components)
+    for component in components:
+        for edge in component.outgoing:
+            yield edge
+            components += [target for target in edge.targets if target not in seen]
+            seen.update(edge.targets)

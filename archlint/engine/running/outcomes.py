@@ -37,6 +37,8 @@ class Raised(Struct, frozen=True):
     """For a subsumed finding: the findings that are shown in its place."""
     deciding_guess: Path | None = None
     """The guessed field without which this is only information, and with which it would be a risk."""
+    inferred_call: str = ""
+    """For a warning that rests on a call which only an address suggests: that assumption, and how to deny it."""
 
     @property
     def identity(self) -> tuple[str, str, str, str]:

@@ -20,11 +20,15 @@ FlowName = tuple[str, str]
 
 
 class Affected(Struct, frozen=True):
-    """A flow that a finding newly reaches, or the target of a harmful write that it newly duplicates."""
+    """A flow that a finding newly reaches, or the target of a harmful write that it newly duplicates.
+
+    `is_first` means that the finding reached none of its flows before.
+    """
 
     name: str
     is_write: bool
     blocks: bool
+    is_first: bool = False
 
 
 class NewlyAffected:
@@ -63,7 +67,7 @@ class NewlyAffected:
         for flow in self._head.units.flows_in(impact.harmed & flows):
             if not is_best_effort(flow) and impact.matters_to(flow):
                 name = flow.name if flow.system.name == finding.system else flow.label
-                yield Affected(name, is_write=False, blocks=blocks)
+                yield Affected(name, is_write=False, blocks=blocks, is_first=not impact.harmed & ~flows)
 
     def _writes(self, finding: ReportedFinding, base_findings: Sequence[ReportedFinding]) -> list[Affected]:
         """Return the targets to which the finding's retry or redelivery now duplicates more harmful writes."""

@@ -6,15 +6,19 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.common.phrases import listed_names
 from archlint.system.naming import name_flows
+lazy from archlint.engine.findings.results import ReportedFinding
 lazy from archlint.gate.blast_radius.newly_affected import Affected
 
 _MAX_NAMES = 5
 
 
-def remarks_on(affected: Sequence[Affected]) -> Iterator[str]:
-    """Yield one sentence for the newly affected flows, and one for the writes."""
-    if flows := _names(flow for flow in affected if not flow.is_write):
-        yield f"This now also affects {name_flows(flows, _MAX_NAMES)}"
+def remarks_on(finding: ReportedFinding, affected: Sequence[Affected], *, is_documented: bool) -> Iterator[str]:
+    """Yield one sentence for the newly affected flows, unless the message says as much, and one for the writes."""
+    flows = [flow for flow in affected if not flow.is_write]
+    # An outage's message names its flows. Which of them are new only matters if the change adds some to others.
+    names_flows = bool(finding.lost) and any(row.name == "flows" for row in finding.evidence)
+    if flows and not (names_flows and (is_documented or all(flow.is_first for flow in flows))):
+        yield f"This now also affects {name_flows(_names(flows), _MAX_NAMES)}"
     if targets := _names(write for write in affected if write.is_write):
         yield f"This may now also duplicate a new write to {listed_names(targets, most=_MAX_NAMES)}"
     if not affected:  # the only other kind of new harm

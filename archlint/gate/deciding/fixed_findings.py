@@ -7,6 +7,7 @@ from functools import cache, cached_property
 
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.reporting.causes import is_mismatch
 from archlint.engine.running.runner import EVALUATION
 from archlint.gate.matching.finding_keys import key_of
 from archlint.plugin import Trait
@@ -46,10 +47,15 @@ class FixedFindings:
         """Return whether a base finding is cleared, and not only because its work was deleted or switched off."""
         if not self.is_cleared(gone) or self._matching.has_joined_other_outage(gone):
             return False
+        # The base files with the head manifest may have errors and mismatches that no commit had.
         if gone.code in MANIFEST_ERRORS:
-            # The base files with the head manifest may have errors that no commit had.
-            return any(gone.fingerprint == real.fingerprint for real in self._change.base.report.findings)
+            return self._was_committed(gone)
+        if is_mismatch(gone) and not self._was_committed(gone):
+            return False
         return not (self._is_gone_with_retired_work(gone) or self._rests_on_base_guess(gone))
+
+    def _was_committed(self, gone: ReportedFinding) -> bool:
+        return any(gone.fingerprint == real.fingerprint for real in self._change.base.report.findings)
 
     def _rests_on_base_guess(self, gone: ReportedFinding) -> bool:
         """Return whether the base finding disappears when the base uses the entry points guessed for the head."""

@@ -132,7 +132,9 @@ def existing_notes(report: Report, change: RevisionPair) -> frozenset[Note]:
     A note counts as the same even if its line, its count, its file or the name of its component has changed.
     """
     base_report = change.base.report
-    base_notes = (*base_report.note_records, *base_report.source_error_records)
+    # A manifest that goes live reads files that the base had too, but didn't read.
+    of_importers = (note for note in change.documented_base.report.note_records if note.is_detail)
+    base_notes = (*base_report.note_records, *base_report.source_error_records, *of_importers)
     base_identities = set(map(_identity_in_file, base_notes))
     head_identities = set(map(_identity_in_file, report.note_records))
     # Only a note that has left its place can have moved. The same note on a second file is new.

@@ -42,6 +42,11 @@ class DataFolder(Struct, frozen=True):
         return mount.is_relative_to(self.path) or self.path.is_relative_to(mount)
 
 
+def may_hold_jobs(component: Component) -> bool:
+    """Return whether the component is a cache that job queues run on too, so that its volume may matter."""
+    return str(component.stated("technology")).partition("@")[0] in ("redis", "valkey")
+
+
 def data_folder_of(image: str) -> DataFolder | None:
     """Return the default data folder of an official database image or one with its own row, or None."""
     name, _, tag = image.removeprefix("docker.io/").removeprefix("library/").partition(":")

@@ -44,11 +44,18 @@ def advice_lines(finding: ReportedFinding, options: RenderOptions, indent: str =
     if finding.remarks:
         yield from paragraph(" ".join(f"{remark}." for remark in finding.remarks), options, indent=indent)
     for label, notes in groupby(grounds(finding), key=itemgetter(0)):
-        texts = "; ".join(text for _, text in notes)
+        texts = _in_one_paragraph([text for _, text in notes])
         yield from paragraph(f"{label.capitalize()}: {texts}.", options, "faint", indent)
     for evidence in finding.evidence:
         if evidence.is_refusal:
             yield from paragraph(f"This finding is {evidence.name} {evidence.text}.", options, indent=indent)
+
+
+def _in_one_paragraph(texts: Sequence[str]) -> str:
+    """Join the texts with semicolons, or number them if one has several sentences, which would hide where it ends."""
+    if len(texts) > 1 and any(". " in text for text in texts):
+        return ". ".join(f"({number}) {text}" for number, text in enumerate(texts, start=1))
+    return "; ".join(texts)
 
 
 def _fix_lines(choices: Sequence[Choice], options: RenderOptions, indent: str) -> Iterator[str]:

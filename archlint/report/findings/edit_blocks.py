@@ -212,7 +212,7 @@ class _Layout:
         if is_worse(lead.finding):
             message = f"This existing risk gets worse. {message}"
         # Denying an assumption may be a further way out, so all are shown if there is only one fix.
-        assumptions = [lead.finding.assumes] if fixes.offers_choice else lead.finding.assumptions
+        assumptions = lead.finding.deciding_assumptions if fixes.offers_choice else lead.finding.assumptions
         yield Item(_with_caveats(message, lead, assumptions))
         yield from map(Item, affected_sentences(blocking))
         caution_items = [Item(caution.precaution.sentence, "caution") for caution in cautions]
@@ -220,7 +220,9 @@ class _Layout:
         if not fixes.reverts:
             yield from (*caution_items, *fixes.of_lead())
         for fold in others:
-            yield Item(f"Also: {_with_caveats(self._in_short(fold.finding), fold, [fold.finding.assumes])}")
+            # An inferred call that the lead names isn't repeated.
+            unnamed = [text for text in fold.finding.deciding_assumptions if text != lead.finding.inferred_call]
+            yield Item(f"Also: {_with_caveats(self._in_short(fold.finding), fold, unnamed)}")
             yield from fixes.of_other(fold.finding)
         if of_timeouts:
             # Every check that the suggested ignore names is among them.
@@ -305,7 +307,7 @@ def _with_caveats(text: str, fold: Fold, assumptions: Iterable[str]) -> str:
     if subjects := [subject for subject in others if subject not in (subject_of(finding, is_quoted=True), "")]:
         sentences.append(f"The same goes for {listed(subjects, most=MOST_PLACES)}.")
     sentences += needed_remarks(finding)
-    return " ".join([*sentences, *(f"Assumes {assumption}." for assumption in assumptions if assumption)])
+    return " ".join([*sentences, *(f"Assumes {assumption}." for assumption in assumptions)])
 
 
 def _in_one_unit(text: str) -> str:

@@ -9,10 +9,11 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from archlint.common.phrases import abridged, first_few, listed
-from archlint.engine.findings.grouping import cause_key, kind_of_fix, similarity_key
+from archlint.engine.findings.grouping import cause_key, kind_of_fix, short_form_key, similarity_key
 from archlint.engine.reporting.causes import (
     distinct_findings,
     is_about_a_timeout,
+    is_missing_probe,
     is_source_line_cause,
     shared_value_cause,
 )
@@ -178,11 +179,24 @@ def merge_similar(findings: Iterable[ReportedFinding]) -> list[ReportedFinding]:
     return [_with_others(fold) if fold.others else fold.finding for fold in fold_similar(findings)]
 
 
+def merge_short_forms(findings: Iterable[ReportedFinding]) -> list[ReportedFinding]:
+    """Return the findings for a list of summaries, with one for all components that have the same summary and fix."""
+    groups: dict[Hashable, list[ReportedFinding]] = {}
+    for finding in findings:
+        key = short_form_key(finding)
+        # Only their messages tell apart two findings on one subject.
+        if any(subject_of(other) == subject_of(finding) for other in groups.get(key, ())):
+            key = id(finding)
+        groups.setdefault(key, []).append(finding)
+    return [_with_others(Fold(first, tuple(others))) if others else first for first, *others in groups.values()]
+
+
 def _with_others(fold: Fold) -> ReportedFinding:
     members = (fold.finding, *fold.others)
+    similar = [member for other in fold.others for member in (other, *other.similar)]
     return replace(
         fold.finding,
-        similar=fold.others,
+        similar=(*fold.finding.similar, *similar),
         needed_ignores=tuple(dict.fromkeys(ignore for member in members for ignore in member.needed_ignores)),
     )
 
@@ -207,13 +221,26 @@ def one_fix_resolves(finding: ReportedFinding, repeat: ReportedFinding) -> bool:
 def separate_repeats(findings: Sequence[ReportedFinding], *, shows_fixes: bool = False) -> list[ReportedFinding]:
     """Return the repeats that may need a fix of their own, the most severe first."""
     separate, _ = split_by_fix(findings, _unnamed_repeats(findings), shows_fixes=shows_fixes)
-    return separate
+    if shows_fixes or not separate:
+        return separate
+    of_probes = set(map(id, repeats_of_missing_probes(findings)))
+    return [repeat for repeat in separate if id(repeat) not in of_probes]
 
 
 def repeats_of_timeouts(findings: Sequence[ReportedFinding], *, shows_fixes: bool = False) -> list[ReportedFinding]:
     """Return the repeats whose timeout is set by the fix of the findings, or of one of their separate repeats."""
     _, of_timeouts = split_by_fix(findings, _unnamed_repeats(findings), shows_fixes=shows_fixes)
     return of_timeouts
+
+
+def repeats_of_missing_probes(findings: Sequence[ReportedFinding]) -> list[ReportedFinding]:
+    """Return the repeats that only say again that a workload of one of the findings has no probes."""
+    return [repeat for finding in findings for repeat in finding.repeats if _lacks_same_probes(finding, repeat)]
+
+
+def _lacks_same_probes(finding: ReportedFinding, repeat: ReportedFinding) -> bool:
+    is_same_line = (finding.path, finding.file, finding.place) == (repeat.path, repeat.file, repeat.place)
+    return is_same_line and is_missing_probe(finding) and is_missing_probe(repeat)
 
 
 def same_cause_sentence(repeats: Iterable[ReportedFinding]) -> str:

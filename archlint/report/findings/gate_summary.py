@@ -2,16 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from itertools import filterfalse
 
 from msgspec.structs import replace
 
 from archlint.common.phrases import counted, listed, listed_names
+from archlint.engine.findings.grouping import short_form_key, similarity_key
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
-from archlint.report.findings.folding import affected_sentences, changed_values, needed_remarks, place_of
+from archlint.report.findings.folding import (
+    Fold,
+    affected_sentences,
+    changed_values,
+    lines_of,
+    needed_remarks,
+    place_of,
+    subject_of,
+)
 lazy from archlint.engine.findings.listed_edits import ListedEdit
 lazy from archlint.engine.findings.results import Caution, DatedWaiver, Report, ReportedFinding, Since, Suppressed
 lazy from archlint.report.findings.code_notes import change_note_lines, review_counts
@@ -120,7 +129,8 @@ def documented_findings(since: Since) -> list[ReportedFinding]:
 def documented_line(finding: ReportedFinding) -> str:
     place = f"{finding.file}:{finding.place.line}"
     sentence = f"Existing risk: {finding.severity.label} {finding.selector} {finding.message} ({place})"
-    text = with_changed_values(f"{'. '.join((sentence, *finding.remarks))}.", finding)
+    text = " ".join([f"{'. '.join((sentence, *finding.remarks))}.", *_inferred_call_sentences(finding)])
+    text = with_changed_values(text, finding)
     return f"{text} Fix: {finding.fix_text}" if finding.fix_text else text
 
 
@@ -171,7 +181,10 @@ def change_lines(
     yield from waiver_lines(report, since)
     yield from (f"{sentence}." for sentence in since.switched_off)
     if documented := documented_findings(since):
-        yield from map(_short_documented_line if is_brief else documented_line, documented)
+        if is_brief:
+            yield from map(_short_documented_line, _fold_documented(documented, since))
+        else:
+            yield from map(documented_line, documented)
         yield _CONFIRM_EXISTING
     yield from () if is_brief else (f"{NOT_BLOCKING}: {line}" for line in revealed_lines(since))
     yield from no_longer_checked_lines(since)
@@ -199,11 +212,30 @@ def finding_line(finding: ReportedFinding, *, is_brief: bool) -> str:
     return _with_needed_remarks(text, finding)
 
 
-def _short_documented_line(finding: ReportedFinding) -> str:
+def _fold_documented(findings: Iterable[ReportedFinding], since: Since) -> list[Fold]:
+    """Return the existing risks in their order, with those that only differ in their workload as one fold."""
+    # Merging adds remarks that name the repeats, so the findings are compared as they were before it.
+    unmerged = {finding.fingerprint: finding for finding in since.documented}
+    groups: dict[Hashable, list[ReportedFinding]] = {}
+    for finding in findings:
+        plain = unmerged[finding.fingerprint]
+        # The size of an outage or an overload is what a reviewer confirms.
+        key = similarity_key(plain) if plain.lost or plain.exposure else short_form_key(plain)
+        groups.setdefault((key, plain.edits, plain.remarks, bool(plain.inferred_call)), []).append(finding)
+    return [Fold(first, tuple(others)) for first, *others in groups.values()]
+
+
+def _inferred_call_sentences(finding: ReportedFinding) -> list[str]:
+    return [f"Assumes {finding.inferred_call}."] if finding.inferred_call else []
+
+
+def _short_documented_line(fold: Fold) -> str:
+    finding = fold.finding
     file, place = finding.annotated
     edit = f"{finding.edits[0].written.text}. " if finding.edits else ""
     text = f"Existing risk: {file}:{place.line}: {edit}{finding.message} [{finding.code}]"
-    return _with_needed_remarks(text, finding)
+    others = [f"Also at {lines_of(fold.others, subject_of)}."] if fold.others else []
+    return " ".join([_with_needed_remarks(text, finding), *_inferred_call_sentences(finding), *others])
 
 
 def _with_needed_remarks(text: str, finding: ReportedFinding) -> str:

@@ -8,7 +8,7 @@ from functools import partial
 
 from msgspec.structs import replace
 
-from archlint.common.phrases import first_few
+from archlint.common.phrases import first_few, listed
 from archlint.engine.findings.grouping import summary_key
 from archlint.plugin import INFO, Severity
 from archlint.report.findings.folding import (
@@ -17,6 +17,7 @@ from archlint.report.findings.folding import (
     advice_mark,
     lines_of,
     place_of,
+    repeats_of_missing_probes,
     repeats_of_timeouts,
     same_cause_sentence,
     separate_repeats,
@@ -88,6 +89,9 @@ def repeat_lines(
         yield from details(fold.finding) if details else ()
     if rest := sum(1 + len(fold.others) for fold in folds[len(shown) :]):
         yield f"{indent}Also {rest:,} more (`--format json` lists all)"
+    if not shows_fixes and (of_probes := repeats_of_missing_probes(members)):
+        rules = listed(list(dict.fromkeys(repeat.selector for repeat in of_probes)))
+        yield from wrapped(f"Same cause: {rules}.", options.columns, indent, indent + _INDENT)
     if sentence := same_cause_sentence(repeats_of_timeouts(members, shows_fixes=shows_fixes)):
         yield from wrapped(sentence, options.columns, indent, indent + _INDENT)
 

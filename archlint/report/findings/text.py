@@ -15,7 +15,7 @@ from archlint.engine.reporting.causes import distinct_findings, is_mismatch
 from archlint.plugin import INFO
 from archlint.report.findings.block import block, unproven_lines
 from archlint.report.findings.excerpt import Sources
-from archlint.report.findings.folding import merge_similar, one_fix_resolves, separate_repeats
+from archlint.report.findings.folding import merge_short_forms, merge_similar, one_fix_resolves, separate_repeats
 from archlint.report.findings.one_line_findings import MOST_LISTED, short_lines
 from archlint.report.findings.ranking import (
     UNKNOWN_TECHNOLOGY,
@@ -150,7 +150,8 @@ def _select(report: Report, findings: Sequence[ReportedFinding], most_whole: int
     whole = worst_of_each_check(urgent)[:most_whole]
     listed = [finding for finding in urgent if not any(finding is other for other in whole)]
     information = [finding for finding in findings if not _is_urgent(finding, options)]
-    return _Selection(whole, listed + _listed_information(information, report, has_urgent=bool(urgent)))
+    listed += _listed_information(information, report, has_urgent=bool(urgent))
+    return _Selection(whole, merge_short_forms(listed))
 
 
 def _finding_lines(selection: _Selection, sources: Sources, options: RenderOptions) -> list[str]:

@@ -21,13 +21,18 @@ from archlint.report.footer import (
     severity_counts,
     uncompared_lines,
 )
-from archlint.report.style import paint, wrapped
+from archlint.report.style import paint, visible, wrapped
 from archlint.report.verdict import verdict_of
 lazy from archlint.engine.findings.results import Report, Summary
 lazy from archlint.engine.questions.ranking import rounds_of
 lazy from archlint.report import RenderOptions
 lazy from archlint.report.findings.not_checked import not_checked_in_short
-lazy from archlint.report.inventory import what_was_not_read, what_was_read, without_unread_productions
+lazy from archlint.report.inventory import (
+    development_lines,
+    what_was_not_read,
+    what_was_read,
+    without_unread_productions,
+)
 
 
 def first_lines(report: Report, options: RenderOptions) -> list[str]:
@@ -87,9 +92,12 @@ def _not_read(report: Report) -> Iterator[str]:
     """Yield lines on the files that were not read."""
     if report.inventory is None:
         return
+    has_no_verdict = bool(report.summary.no_verdict)
     yield from what_was_not_read(
-        report.inventory, with_environments=bool(report.summary.no_verdict), step=_exclude_step(report)
+        report.inventory, with_environments=has_no_verdict, with_skipped=has_no_verdict, step=_exclude_step(report)
     )
+    if report.inventory.has_deployment and not has_no_verdict:
+        yield from map(visible, development_lines(report.inventory))
 
 
 def _exclude_step(report: Report) -> str:

@@ -94,8 +94,9 @@ def _is_gateway(component: Component) -> bool:
 
 
 class _Cutoff(NamedTuple):
-    """The time in seconds `after` which a component ends unfinished work, and the `field` that sets it, if any."""
+    """The time in seconds `after` which the `owner` ends unfinished work, and the `field` that sets it, if any."""
 
+    owner: Component
     after: float
     field: str
     basis: str = "stated"
@@ -206,16 +207,16 @@ def _earliest_cutoff(component: Component, measure: str, analyses: Analyses) -> 
     lowest = lowest_enforced_limit(component, measure, analyses)
     timeout = stated(component.spec, "timeout") if isinstance(component, Network | Service) else None
     if isinstance(timeout, int | float) and timeout and (lowest is None or timeout < lowest.amount):
-        return _Cutoff(float(timeout), "timeout")
+        return _Cutoff(component, float(timeout), "timeout")
     if lowest is None or math.isinf(lowest.amount):
         return None
-    return _cutoff_from_limit(lowest)
+    return _cutoff_from_limit(component, lowest)
 
 
-def _cutoff_from_limit(bound: Bound) -> _Cutoff:
+def _cutoff_from_limit(component: Component, bound: Bound) -> _Cutoff:
     declaring_field = bound.said
     basis = "stated" if declaring_field else bound.limit.kind
-    return _Cutoff(bound.amount, declaring_field, basis, source_of(bound), bound.limit.source.url or "")
+    return _Cutoff(component, bound.amount, declaring_field, basis, source_of(bound), bound.limit.source.url or "")
 
 
 def _documented_limit_findings(component: Component, measure: str, analyses: Analyses) -> Iterator[Finding]:
@@ -240,14 +241,17 @@ def _documented_limit_findings(component: Component, measure: str, analyses: Ana
                 remedy = either(be_faster, "Respond immediately and queue the work for a background worker")
             yield replace(
                 finding_of(breach, analyses.today),
-                summary=_timeout_summary(name, time, limit),
+                summary=_timeout_summary(name, time, component.label, limit),
                 remedy=remedy + note_on_plan(breach),
                 explains=(breach.bound.limit.name,),
             )
 
 
-def _timeout_summary(name: str, time: str, limit: str) -> str:
-    return f"'{name}' can take {time}, over the {limit} timeout"
+def _timeout_summary(name: str, time: str, owner: str, limit: str) -> str:
+    """Return the summary that `name` can take longer than the timeout of `owner`."""
+    if owner == name:
+        return f"'{name}' can take {time}, over its {limit} timeout"
+    return f"'{name}' can take {time}, but '{owner}' waits only {limit}"
 
 
 def _cutoff_findings(
@@ -282,7 +286,7 @@ def _gateway_findings(
             continue
         # An ingress annotation on the target overrides the gateway's timeout.
         annotated = annotated_wait(gateway, (target,))
-        target_cutoff = _Cutoff(annotated, "settings") if annotated else cutoff
+        target_cutoff = _Cutoff(gateway, annotated, "settings") if annotated else cutoff
         outer_calls = calls_by_target.get(target, [])
         yield from _gateway_target_findings(
             gateway, target, operations, outer_calls, target_cutoff, analyses, is_reported=target in reported
@@ -624,7 +628,7 @@ def _cutoff_finding(
         severity=WARNING,
         message=message,
         source=cutoff.source,
-        summary=_timeout_summary(stopped.label, show(longest, "s"), show(cutoff.after, "s")),
+        summary=_timeout_summary(stopped.label, show(longest, "s"), cutoff.owner.label, show(cutoff.after, "s")),
         exposure=longest / cutoff.after if cutoff.after else None,
         evidence=(
             Evidence("longest", longest, "s"),

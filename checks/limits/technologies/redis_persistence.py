@@ -187,15 +187,14 @@ def _lost_jobs_findings(queue: Component, analyses: Analyses) -> Iterator[Findin
         raise scopes
     if "instance" not in scopes:
         return
-    lost = "all queued jobs" if loss.is_total else "the jobs queued since the last snapshot"
 
+    has_no_volume = stated(queue.spec, "disk.persistent") is False and not loss.managed and loss.key != IN_MEMORY
     yield Finding(
         at=queue,
         field="nodes" if loss.key == IN_MEMORY else f"settings.{loss.key}",
         severity=WARNING,
         assumes="" if loss.said else f"the default `{loss.key}` setting",
-        message=f"'{queue.label}' holds the only copy of a job queue. A crash loses {lost}, because "
-        f"{_describe_persistence(loss)}",
+        message=f"'{queue.label}' holds the only copy of a job queue. {_describe_lost_jobs(loss, has_no_volume)}",
         summary=f"'{queue.label}' loses queued jobs in a crash",
         remedy=_persistence_remedy(queue, loss, SYNCED["everysec"]),
         related=(Related(queue, "holds jobs", "holds_jobs"),) if isinstance(queue, Cache) else (),
@@ -203,9 +202,19 @@ def _lost_jobs_findings(queue: Component, analyses: Analyses) -> Iterator[Findin
         also_assumes=assume_data_matters(queue),
         traits=traits_for(assume_data_matters(queue)) + default_trait_if(not loss.said),
         cause="jobs in memory",
+        caused_by=Related(queue, "has no persistent volume", "disk.persistent") if has_no_volume else None,
         mistake=True,
         harm=4,
     )
+
+
+def _describe_lost_jobs(loss: CrashLoss, has_no_volume: bool) -> str:
+    """Return the sentence that says which jobs are lost, and why."""
+    if loss.is_total:
+        return f"A crash loses all queued jobs, because {_describe_persistence(loss)}"
+    if has_no_volume:
+        return "It has no persistent volume for its snapshots, so replacing its container loses all queued jobs"
+    return f"A crash loses the jobs queued since the last snapshot, because {_describe_persistence(loss)}"
 
 
 def _crash_loss_finding(

@@ -13,7 +13,7 @@ from archlint.importers.drafting.configuration import (
     without_comments,
     words_of,
 )
-from archlint.importers.drafting.data_paths import MOVING_VARIABLES, data_folder_of
+from archlint.importers.drafting.data_paths import MOVING_VARIABLES, data_folder_of, may_hold_jobs
 from archlint.importers.drafting.draft import Component, Statement
 from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.service import Service
@@ -108,7 +108,8 @@ def state_absences(service: Service, component: Component, *, in_swarm: bool) ->
     has_policy = service.spec.at("deploy", "restart_policy") or service.spec["restart"]
     if not (has_policy or in_swarm or is_for_swarm(service) or service.runs_once):
         component.state("restart", "none", service.origin.noted("no `restart` policy, so Docker won't restart it"))
-    if component.section == "datastores" or str(component.stated("technology")).partition("@")[0] in _DURABLE_BROKERS:
+    is_durable_broker = str(component.stated("technology")).partition("@")[0] in _DURABLE_BROKERS
+    if component.section == "datastores" or is_durable_broker or may_hold_jobs(component):
         _state_lost_data(service, component)
 
 

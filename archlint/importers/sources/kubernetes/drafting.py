@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import PurePosixPath
 
-from archlint.importers.drafting.data_paths import MOVING_VARIABLES, data_folder_of
+from archlint.importers.drafting.data_paths import MOVING_VARIABLES, data_folder_of, may_hold_jobs
 from archlint.importers.drafting.draft import INSTANCES, Draft
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.quantities import duration, size
@@ -340,7 +340,7 @@ def _state_disk(workload: Workload, objects: Objects) -> None:
     claims = _claim_specs(workload, objects)
     are_all_volumes_known = is_whole(workload.item.spec["volumeClaimTemplates"]) and is_whole(workload.pod["volumes"])
     if (
-        workload.section == "datastores"
+        (workload.section == "datastores" or may_hold_jobs(workload.at))
         and are_all_volumes_known
         and not any(claims)
         and workload.at.stated("disk.persistent") is None

@@ -7,10 +7,12 @@ from collections.abc import Sequence
 from archlint.analysis.availability.cuts import Hit, SinglePoint
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.memo import once
+from archlint.analysis.requests.paths import with_callers
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.common import phrases
 from archlint.plugin import Component, Datastore, Evidence, Flow, Related, System, Trait, show
 from archlint.system.naming import name_flows
+lazy from archlint.system.elements import Dependency
 
 NAMED = 4
 """How many flows and components a message names. The rest are counted."""
@@ -59,16 +61,49 @@ def name_hits(point: SinglePoint) -> str:
 
     If one of them stands for all requests to a component, return only the quoted names, such as "'buy' and 'api'".
     """
-    if any(map(_is_whole_entry, point.hits)):
-        return _quoted_hits(point.hits, point)
-    return name_flows([_name_of_hit(hit, point) for hit in point.hits], NAMED)
+    return _name_some_hits(point.hits, point)
+
+
+def _name_some_hits(hits: Sequence[Hit], point: SinglePoint) -> str:
+    if any(map(_is_whole_entry, hits)):
+        return _quoted_hits(hits, point)
+    return name_flows([_name_of_hit(hit, point) for hit in hits], NAMED)
+
+
+def _effect_on_flows(point: SinglePoint) -> str:
+    """Return which flows the loss takes down, and which it only may."""
+    uncertain = _hits_through_inferred_calls(point)
+    if not uncertain:
+        return f"takes down {name_hits(point)}"
+    certain = [hit for hit in point.hits if hit not in uncertain]
+    if not certain:
+        return f"may take down {name_hits(point)}"
+    return f"takes down {_name_some_hits(certain, point)} (and possibly {_quoted_hits(uncertain, point)})"
+
+
+def _hits_through_inferred_calls(point: SinglePoint) -> list[Hit]:
+    """Return the hits whose entry needs the lost components only through a call that may not exist."""
+    if not point.place.system.inferred_links:
+        return []
+    reached = with_callers(point.components, lambda edge: edge.hard)
+    confirmed = with_callers(point.components, _is_known_to_be_needed)
+    return [
+        hit
+        for hit in point.hits
+        if hit.entry in reached and confirmed.keys().isdisjoint((hit.entry, *(hit.flow.through if hit.flow else ())))
+    ]
+
+
+def _is_known_to_be_needed(edge: Dependency) -> bool:
+    origin = edge.source.system.inferred_links.get(edge.item.path)
+    return edge.hard and not (origin and origin.may_not_exist)
 
 
 def effect_of(point: SinglePoint) -> str:
     """Return what the loss does, such as "takes down the 'buy' flow" or "takes 'api' offline"."""
     names = name_hits(point)
     if not all(map(_is_whole_entry, point.hits)):
-        return f"takes down {names}"
+        return _effect_on_flows(point)
 
     # No named flow is affected, only entry components. Those are either lost themselves or depend on what is.
     lost = set(point.components)
