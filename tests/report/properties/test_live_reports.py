@@ -126,7 +126,7 @@ def test_a_job_queue_without_a_volume_loses_all_jobs(archlint, mounts, is_lost):
 
 def test_a_summary_names_whose_timeout_ends_the_work(archlint):
     body = """\
-flows: {sync: {entry: api, through: [edge], slo: 99.9%}}
+clients: {users: {calls: [{to: api, through: [edge], timeout: 10m}]}}
 networks: {edge: {kind: gateway, timeout: 60s}}
 services: {api: {calls: [{to: export, timeout: 5m}]}, export: {}}
 """
