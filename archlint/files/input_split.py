@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from archlint.files.boundary import contains
 from archlint.files.discovery import READ_AT_MOST, Source, is_manifest
-from archlint.files.live_manifests import has_from_none, is_live, paths_in_from
+from archlint.files.live_manifests import has_from_none, is_live, names_own_folders, paths_in_from
 from archlint.knowledge.words import word_list
 lazy from archlint.files.revision import Revision
 
@@ -21,7 +21,7 @@ class InputSplit(Struct, frozen=True):
 
     folders: tuple[str, ...]
     live: tuple[str, ...] = ()
-    """The folders of the base's live manifests, and the paths in their `from`."""
+    """The folders that the base's live manifests decide for, and the paths in their `from`."""
     detached: tuple[str, ...] = ()
     """The folders of the base's manifests with `from: none`."""
     plain: tuple[str, ...] = ()
@@ -101,7 +101,8 @@ def folder_of(manifest: Source) -> str:
 
 def _paths_of(live: Source) -> Iterator[str]:
     folder = folder_of(live)
-    yield folder
+    if not names_own_folders(live):  # otherwise the rest of its folder deploys other systems
+        yield folder
     yield from (os.path.realpath(os.path.join(folder, path)) for path in paths_in_from(live))
 
 

@@ -33,6 +33,12 @@ def paths_in_from(source: Source) -> list[str]:
     return [with_slashes(path) for path in paths if isinstance(path, str)]
 
 
+def names_own_folders(source: Source) -> bool:
+    """Return whether a live manifest's `from` has paths under `auto`, which locate its system and skip nothing."""
+    field = (_tree_of(source) or {}).get("from")
+    return isinstance(field, dict) and "auto" in field
+
+
 def _tree_of(source: Source) -> dict[str, Any] | None:
     """Return the manifest's tree, even if pasted answers break its syntax."""
     document = read(source.content, source.name)

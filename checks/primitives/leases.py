@@ -174,6 +174,7 @@ def work_outlives_its_lease(claim: Consume | Job | Lock | Service, analyses: Ana
 
     - Pub/Sub, Service Bus, etcd, ZooKeeper and Consul clients renew their leases, so they are safe. So does Azure
       Functions on a storage queue.
+    - A Cloud Run consumer of Pub/Sub is assumed to get its messages by push, within the default deadline of 10s.
     - Celery has a lease only with `commit: after-work` (`acks_late`). If a worker only declares a call to its Redis,
       the worker's `timeout` (the task time limit) is compared with the lease.
     - Celery holds a delayed task (countdown, ETA or retry) until it starts. A `retry_delay` longer than the lease is a
@@ -471,8 +472,9 @@ def _lease_of_push(consume: Consume, topic: Topic, analyses: Analyses) -> _Lease
         return None
     if seconds := lease_of(consume):
         return _Lease(seconds)
-    if is_function(consume.consumer):
-        raise Unknown("lease")  # its platform creates the subscription
+    # A platform creates a function's subscription, and deployment files may define one with its own deadline.
+    if is_function(consume.consumer) or topic.is_imported:
+        raise Unknown("lease")
     return _Lease(default, by_default=True)
 
 

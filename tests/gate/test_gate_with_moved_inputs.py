@@ -6,7 +6,7 @@ import os
 
 import pytest
 
-from tests.support.gate.one_service import LIVE, manifest, objects
+from tests.support.gate.one_service import LIVE, blocked, manifest, objects
 from tests.support.gate.repository import commit, git, write
 from tests.support.gate.running import codes
 
@@ -56,3 +56,11 @@ def test_copies_that_come_with_their_path_in_others_are_not_checked(gate):
     commit({"archlint.yaml": manifest(3)})
     write({"archlint.toml": 'others = ["company"]', "company/pay.archlint.yaml": manifest(1, "pay")})
     assert gate() == []
+
+
+@pytest.mark.parametrize("edited", ["shop", "blog"])
+def test_paths_under_auto_leave_other_applications_in_the_gate(edited, archlint):
+    files = {f"apps/{name}/web.yaml": objects(3, name) for name in ("shop", "blog")}
+    commit({"archlint.yaml": LIVE.replace("auto", "{auto: apps/shop}"), **files})
+    write({f"apps/{edited}/web.yaml": objects(1, edited)})
+    assert blocked(archlint, "HEAD").count(("LAW120", f"apps/{edited}/web.yaml")) == 1
