@@ -144,7 +144,7 @@ def _record(
     drafts = Drafts()
     (loaded,), _ = load_sources([unanswered], request, drafts)
     if loaded.manifest is None:
-        rejection = UnwritableError("the manifest has other errors, so fix those first")
+        rejection: RejectionError = UnwritableError("the manifest has other errors, so fix those first")
         rejected = {part: rejection for part in parts if part.route}
         return Recording(
             document, parts, rest, unanswered, answered=unanswered, recorded={}, rejected=rejected, dropped=dropped
