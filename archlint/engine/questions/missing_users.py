@@ -114,12 +114,15 @@ def likely_user(component: Component) -> Service | None:
     """Return the service to name in an example of who uses the component, or None if there is no other service."""
     users = {edge.source for edge in (*component.incoming, *component.host.incoming)}
     dependencies = {target for edge in component.outgoing for target in edge.targets}
+    # A service rarely consumes what it publishes.
+    other_end = {edge.source for edge in component.incoming if edge.kind in ("publish", "consume")}
     name = set(words_of_name(component.name))
 
     def rank(service: Service) -> tuple[bool, ...]:
         shares_word = not name.isdisjoint(words_of_name(service.name))
         uses_stores = any(isinstance(target, Datastore) for edge in service.outgoing for target in edge.targets)
-        return service not in dependencies, service in users, shares_word, uses_stores, bool(service.entered_by)
+        is_possible = service not in dependencies and service not in other_end
+        return is_possible, service in users, shares_word, uses_stores, bool(service.entered_by)
 
     excluded = {component, *about_to_be_linked(component.system)}
     others = (service for service in component.system.services.values() if service not in excluded)

@@ -31,6 +31,12 @@ def test_missing_users_are_asked_for_first():
     assert [question.kind for question in questions[:3]] == ["publisher", "consumer", "writer"]
 
 
+def test_the_example_does_not_make_the_publisher_its_own_consumer():
+    report = live(WEB + WEB.replace("web", "worker") + STREAM, "services: {web: {publishes: [clicks/clicks]}}")
+    (question,) = [question for question in first_questions(report) if question.kind == "consumer"]
+    assert [line.route for line in question.answer_lines] == ["services.worker.consumes"]
+
+
 def test_several_datastores_share_one_question():
     screen = render(live(WEB + TABLE + TABLE.replace("orders", "carts")), "text", RenderOptions())
     assert screen.count("Which service writes") == 1
