@@ -17,6 +17,7 @@ from archlint.analysis.load.rates.demand import RATE_LIMIT, DemandedLoad, Hidden
 from archlint.analysis.load.rates.known_load import KnownLoad, assumed_load, calls_with_two_rates, partly_known
 from archlint.analysis.load.rates.messages import is_assumed_per_message
 from archlint.analysis.load.rates.offered_load import STORES, Load
+from archlint.analysis.memo import once
 from archlint.common.phrases import listed, upper_first
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import (
@@ -323,8 +324,13 @@ def _is_one_peak(sources: _Sources, load: Load) -> bool:
         if stated(source.spec, "load.peak") is not None:
             return True
         seen.add(source)
-        sources = load.sources(source)
+        sources = _sources_of(source, load)
     return False
+
+
+@once
+def _sources_of(component: Component, load: Load) -> _Sources:
+    return load.sources(component)
 
 
 def _in_bytes(component: Component, sources: _Sources) -> _Sources | None:
