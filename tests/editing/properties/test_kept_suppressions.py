@@ -8,7 +8,6 @@ import pytest
 import yaml
 
 from archlint.cli.main import main
-from archlint.editing.live_values import changes
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.manifest.field_paths import parse_route, resolve
@@ -18,6 +17,7 @@ from archlint.manifest.text.comments import all_comments
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.testing import TODAY
+from tests.support.trees import not_kept
 
 FIXTURES = Path(__file__).parents[3] / "fixtures"
 SYSTEMS = sorted([*FIXTURES.glob("systems/*.archlint.yaml"), *FIXTURES.glob("sound/*.archlint.yaml")])
@@ -95,7 +95,7 @@ def assert_nothing_is_lost(system, seed, capsys):
     kept = " ".join(comment.text for comment in all_comments(fixed))
     for words in re.findall(r"(?:reason|remark|answer) \d+\.", text + pasted):
         assert words in kept or (words.startswith("reason") and words in printed)
-    assert not list(changes(fixed.data, data))
+    assert not list(not_kept(data, fixed.data))
     assert all(setting in fixed.text for setting in settings)
     assert main(["check", "--diff"]) == 0
     return moved

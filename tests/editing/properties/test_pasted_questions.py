@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 
 from archlint.cli.main import main
-from archlint.editing.live_values import changes
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.manifest.pasted.answers import PLACEHOLDERS
@@ -17,6 +16,7 @@ from archlint.manifest.text.reader import read
 from archlint.manifest.text.short_forms import extendable
 from archlint.manifest.text.tree import value_at
 from archlint.testing import TODAY
+from tests.support.trees import not_kept
 
 ROOT = Path(__file__).parents[3]
 FILE = Path("archlint.yaml")
@@ -73,7 +73,7 @@ def assert_pasting_equals_set(manifest, lines, indent, capsys):
     after = read(FILE.read_bytes(), FILE.name)
     assert not after.problems
     assert comments(after) == comments(before)
-    for path, old in changes(after.data, before.data):
+    for path, old in not_kept(before.data, after.data):
         new = value_at(after.data, path)
         if path[-1] == "technology":
             assert new.startswith(f"{old}@")
