@@ -22,6 +22,9 @@ _PLATFORM_TECHNOLOGIES = {platform: frozenset(names.split()) for platform, names
 PLATFORMS = _PLATFORM_TECHNOLOGIES["kubernetes"]
 """Technologies that schedule pods."""
 
+HOSTING_TECHNOLOGIES = frozenset[str]().union(*_PLATFORM_TECHNOLOGIES.values())
+"""Technologies that name any platform."""
+
 EVERY_HOST = "every-host"
 """The `spread` of a component that runs once on each host, as a DaemonSet does."""
 

@@ -41,6 +41,9 @@ class ValueComparer(Protocol):
     def says_more(self, written: Path, source: Path) -> bool:
         """Return whether the manifest's value is the more exact of two equal ones: a technology with its version."""
 
+    def is_platform_of(self, written: Path, source: Path) -> bool:
+        """Return whether the drafted technology runs the manifest's, so that both are true."""
+
     def setting_for(self, written: Path, component: Path) -> tuple[str, bool, str] | None:
         """Return the imported setting that determines the field, whether they agree, and its value for the field."""
 
@@ -362,7 +365,8 @@ class _Merge:
         if is_same and self._values.says_more(written, drafted.source):
             return stated
         manifest_wins = _manifest_decides(path) or all(map(self._values.is_weak, leaves))
-        if is_same or not manifest_wins:
+        # Checks need the platform for its limits and settings, so it still wins.
+        if is_same or not (manifest_wins or self._values.is_platform_of(written, drafted.source)):
             # The manifest's value has no effect: it either repeats the files or is overridden by them.
             self.copies.append(
                 CopiedValue(

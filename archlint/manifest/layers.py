@@ -41,7 +41,8 @@ class Orphan(Struct, frozen=True):
     """A component of the manifest whose `name` the files do not have. `route` leads to its `deployed` field.
 
     `likely` is the best guess for its name in the files, if any, and `signs` say what that rests on. With
-    `is_certain`, no other name fits.
+    `is_certain`, no other name fits. If the files have one broker for each of its topics, `queues` has each topic
+    with the best guess for its broker.
     """
 
     path: Path
@@ -51,6 +52,7 @@ class Orphan(Struct, frozen=True):
     signs: tuple[str, ...] = ()
     is_certain: bool = False
     is_left_out: bool = False
+    queues: tuple[tuple[str, str], ...] = ()
 
     @property
     def line(self) -> str:

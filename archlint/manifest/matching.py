@@ -22,7 +22,7 @@ _DEPLOYED_SECTIONS = ("services", "datastores", "caches", "brokers", "jobs")
 _TARGET_KEYS = ("to", "from", "on", "entry")
 """The keys that name the target of a mapping. Without its target, the mapping means nothing."""
 _OTHER_NAME_OF_COUNT = {"replicas": "nodes", "nodes": "replicas"}
-_HOSTED_SECTIONS = ("brokers", "datastores", "caches")
+STORES = ("brokers", "datastores", "caches")
 
 
 class DraftNode:
@@ -98,8 +98,11 @@ class Matching:
         draft: dict[str, Any],
         stand_ins: Collection[Path] = (),
         unlinked: Collection[str] = (),
+        queues: Collection[str] = (),
     ) -> None:
         self._unlinked = unlinked
+        self._queues = queues
+        """The drafted brokers that are a single queue, so that their topic may have any name in the manifest."""
         self._stand_ins = {path[1] for path in stand_ins}
         """The names of drafted components that no file deploys."""
         self._stated = stated
@@ -190,7 +193,7 @@ class Matching:
         deployed = value_at(self._stated, path).get(DEPLOYED)
         if deployed == ELSEWHERE or (deployed is None and path[0] not in _DEPLOYED_SECTIONS):
             return None
-        if deployed is None and path[0] in _HOSTED_SECTIONS and value_at(self._stated, path).get("runs_on"):
+        if deployed is None and path[0] in STORES and value_at(self._stated, path).get("runs_on"):
             return None  # a queue or a logical database is deployed with its server
         route = format_route((*path, DEPLOYED), self._stated)
         return Orphan(path, deployed_name, route, is_left_out=deployed == "none")
@@ -214,6 +217,9 @@ class Matching:
             holder = self.tree.value.setdefault(section, DraftNode({}, (section,)))
             holder.value[stated_name] = _fit_to_section(nodes[name], str(section))
         self._rename_flows()
+        for name in self.names:
+            if name in self._queues and matches[name][0] == "brokers":
+                self._rename_only_topic(self.names[name])
         self._drop_misread()
 
     def _rename_references(self, names: dict[str, str]) -> None:
@@ -237,6 +243,21 @@ class Matching:
             renamed = self.names | self.displaced
             names = {drafted_flow(name): drafted_flow(new_name) for name, new_name in renamed.items()}
             flows.value = {names.get(name, name): flow for name, flow in flows.value.items()}
+
+    def _rename_only_topic(self, broker: str) -> None:
+        """Give a queue's drafted topic the manifest's name, if each side has only one."""
+        declared = list(self._stated["brokers"][broker].get("topics", ()))
+        topics = self.tree.at(("brokers", broker)).value.get("topics")
+        if len(declared) != 1 or topics is None or len(topics.value) != 1 or declared[0] in topics.value:
+            return
+        ((drafted_name, topic),) = topics.value.items()
+        old_reference = f"{broker}/{drafted_name}"
+        if any(text == old_reference for _, _, text in references(self._stated)):
+            return  # the manifest uses both names
+        topics.value = {declared[0]: topic}
+        for _, path, text in references(self.tree.plain()):
+            if text == old_reference:
+                self.tree.at(path).value = f"{broker}/{declared[0]}"
 
     def _drop_misread(self) -> None:
         """Remove the drafted fields that the manifest lists under `misread`, and record entries that match nothing."""

@@ -135,30 +135,47 @@ def not_deployed(system: System, analyses: Analyses) -> Iterator[Finding]:
     unread = (f"it isn't deployed by a file that archlint couldn't read: {unread_files}",) if unread_files else ()
     names = [f"{name} ({kind})" if kind else name for name, kind in layers.unclaimed]
     others = f"Other deployed names: {first_few(names, _MAX_UNCLAIMED)}. " if names else ""
-    is_any_elsewhere = any(not orphan.likely for orphan in layers.orphans)
+    is_any_elsewhere = any(not orphan.likely and not orphan.queues for orphan in layers.orphans)
     hint = (others + (_IF_ELSEWHERE if is_any_elsewhere else "")).strip()
     for orphan in layers.orphans:
-        line = "" if orphan.is_left_out else orphan.line
+        line = "" if orphan.is_left_out or orphan.queues else orphan.line
         yield MismatchFinding(
             at=holder_of(system, orphan.path),
             field="deployed",
             message=f"'{orphan.name}' isn't in the deployment files{_suggestion(orphan)}",
             summary=f"no file deploys '{orphan.name}'",
             quoted=(orphan.name, orphan.likely) if orphan.likely else (orphan.name,),
-            remedy=_paste(line) if line else "Remove the entry, or rename it to match the deployment files.",
+            remedy=_paste(line) if line else _manual_step(orphan),
             answer_line=line,
-            hint=hint if line else "",
-            also_assumes=() if orphan.likely else unread,
+            hint=hint if line or orphan.queues else "",
+            also_assumes=() if orphan.likely or orphan.queues else unread,
         )
 
 
 def _suggestion(orphan: Orphan) -> str:
     """Return the sentence that follows an unmatched component's message, with its leading full stop."""
+    if orphan.queues:
+        return ", which have one broker for each queue"
     if not orphan.likely:
         return ""
     if orphan.is_certain:
         return f". Only '{orphan.likely}' fits"
     return f". Best guess: '{orphan.likely}' ({', '.join(orphan.signs) or 'weak evidence'})"
+
+
+def _manual_step(orphan: Orphan) -> str:
+    """Return the fix for an unmatched component that no pasted line can link."""
+    if not orphan.queues:
+        return "Remove the entry, or rename it to match the deployment files."
+    name = orphan.path[1]
+    brokers = ", ".join(
+        f"`{name}-{topic}: {{deployed: {queue}, topics: {{{topic}: {{}}}}}}`" for topic, queue in orphan.queues
+    )
+    first = orphan.queues[0][0]
+    return (
+        f"Move each topic with its fields to its own broker, and change references such as `{name}/{first}` to "
+        f"`{name}-{first}/{first}`. Best guesses: {brokers}."
+    )
 
 
 def _paste(line: str) -> str:

@@ -70,6 +70,7 @@ def _link(owner: str, field: str, reference: str, item: dict[str, Any], componen
         only_reads=item.get("access") == "read",
         is_from_client=is_client,
         client_retries=is_client and isinstance(item.get("retries"), dict),
+        is_only_topic=list(target_fields.get("topics", ())) == [topic],
     )
 
 

@@ -11,12 +11,14 @@ from msgspec.structs import replace
 
 from archlint.common.name_words import words_of_name
 from archlint.engine.live.doubts import outside_production
+from archlint.engine.live.values import ROUTING_KINDS
 from archlint.importers import DEPLOYED
 from archlint.importers.drafting.technologies import is_known_tool
 from archlint.importers.importing import Imported
 from archlint.importers.selection.environments import stage_in
+from archlint.importers.sources.cloud.topics import queue_names
 from archlint.knowledge.catalogue import Catalogue
-from archlint.manifest.matching import components_of
+from archlint.manifest.matching import STORES, components_of
 from archlint.manifest.references import references
 
 NAME = "name"
@@ -24,7 +26,6 @@ TECHNOLOGY = "technology"
 Signs = dict[str, float]
 """The weight of each sign, by what a report calls it. A negative one speaks against the pair."""
 
-_STORES = ("datastores", "caches", "brokers")
 _MISSPELT = 0.75
 _SIMILAR = 0.55
 """The shares of letters that two names must have in common."""
@@ -44,6 +45,12 @@ class Candidate(Struct, frozen=True):
     image: tuple[str, ...] = ()
     """The words of its image's name."""
     is_tool: bool = False
+    is_tool_by_role: bool = False
+    """Whether only the last word of its name suggests a tool, as `exporter` does. A team's own may have it too."""
+    is_queue: bool = False
+    """Whether it is a broker that can only have one topic."""
+    fronts: tuple[tuple[str, ...], ...] = ()
+    """The words of each network that routes calls to it."""
     is_doubted: bool = False
     """Whether its file may not be what production gets."""
     is_entry: bool = False
@@ -51,7 +58,7 @@ class Candidate(Struct, frozen=True):
 
     @property
     def is_store(self) -> bool:
-        return self.section in _STORES
+        return self.section in STORES
 
     @property
     def count(self) -> object:
@@ -80,8 +87,13 @@ def words(name: str) -> tuple[str, ...]:
 
 def links_in(data: dict[str, Any]) -> set[tuple[str, str]]:
     """Return the name of each workload, paired with that of each component that it refers to."""
+    return {(name, reference.partition("/")[0]) for name, reference in references_of_workloads(data)}
+
+
+def references_of_workloads(data: dict[str, Any]) -> set[tuple[str, str]]:
+    """Return the name of each workload, paired with each of its references to a component or topic."""
     return {
-        (str(path[1]), text.partition("/")[0])
+        (str(path[1]), text)
         for kind, path, text in references(data)
         if kind == "component" and path[0] in ("services", "jobs")
     }
@@ -109,8 +121,11 @@ def deployed_components(imported: Imported) -> dict[str, Candidate]:
     doubted = outside_production(imported)
     left_out = {path[1] for path in imported.finished.stand_ins}.union(filter(stage_in, doubted))
     entries = set(imported.entries)
+    draft = imported.loaded.document.data or {}
+    queues = queue_names(imported.addresses, imported.production)
+    fronts = _networks_by_target(draft)
     deployed = {}
-    for part in _candidates(imported.loaded.document.data or {}):
+    for part in _candidates(draft):
         if part.name in left_out or imported.source_of.get(part.name) not in DEPLOYED:
             continue
         program = programs.get(part.name)
@@ -121,15 +136,34 @@ def deployed_components(imported: Imported) -> dict[str, Candidate]:
             takes_requests = True
         elif selected is not None or "consumes" in part.fields:
             takes_requests = False
+        image_name = image.partition("@")[0].rpartition("/")[2].partition(":")[0]
+        is_tool = is_known_tool(part.name, image)
         deployed[part.name] = replace(
             part,
-            image=words(image.partition("@")[0].rpartition("/")[2].partition(":")[0]),
-            is_tool=is_known_tool(part.name, image),
+            image=words(image_name),
+            is_tool=is_tool,
+            is_tool_by_role=is_tool and not _names_a_product(part.name) and not _names_a_product(image_name),
+            is_queue=part.name in queues,
+            fronts=tuple(map(words, fronts.get(part.name, ()))),
             is_doubted=part.name in doubted,
             is_entry=part.name in entries,
             takes_requests=takes_requests,
         )
     return deployed
+
+
+def _networks_by_target(data: dict[str, Any]) -> dict[str, list[str]]:
+    networks: dict[str, list[str]] = {}
+    for _, _, fields in components_of(data):
+        for call in fields.get("calls", ()):
+            networks.setdefault(call.get("to", ""), []).extend(call.get("through", ()))
+    return networks
+
+
+def _names_a_product(name: str) -> bool:
+    """Return whether a name has that of a tool or technology, as `redis-exporter` has and `csv-exporter` hasn't."""
+    own = words_of_name(name, digits="attach")
+    return any(is_known_tool(word, "") or Catalogue().resolve(word) for word in own)
 
 
 def _candidates(data: dict[str, Any]) -> Iterator[Candidate]:
@@ -145,6 +179,8 @@ def _candidates(data: dict[str, Any]) -> Iterator[Candidate]:
 
 def signs_of(declared: Candidate, part: Candidate) -> Signs | None:
     """Return the signs that the deployed `part` is the declared component, or None if it can't be."""
+    if part.is_queue and len(declared.fields.get("topics", ())) > 1:
+        return None
     signs = _signs_in_name(declared, part)
     if part.has_technology_of(declared):
         signs[TECHNOLOGY] = 4
@@ -152,6 +188,8 @@ def signs_of(declared: Candidate, part: Candidate) -> Signs | None:
         signs[TECHNOLOGY] = -3
     if not _is_of_its_kind(declared, part, signs):
         return None
+    if declared.words in part.fronts:
+        signs["route"] = 2
     if declared.count is not None and part.count is not None:
         # Most workloads have one replica, so that says little.
         signs["replicas"] = -1 if declared.count != part.count else 0.5 if part.count == 1 else 2
@@ -183,9 +221,10 @@ def _is_of_its_kind(declared: Candidate, part: Candidate, signs: Signs) -> bool:
     has_name = signs.get(NAME, 0) > 2
     if "networks" in (declared.section, part.section):
         kinds = {declared.fields.get("kind"), part.fields.get("kind")} - {None}
-        is_namesake = has_name and technology == 0 and len(kinds) < 2
+        is_namesake = has_name and technology == 0 and (len(kinds) < 2 or kinds == set(ROUTING_KINDS))
         return declared.section == part.section and (technology > 0 or is_namesake)
-    if part.is_tool and not declared.is_tool and part.words != declared.words and technology <= 0:
+    may_be_own = part.words == declared.words or (part.is_tool_by_role and part.has_name_of(declared))
+    if part.is_tool and not declared.is_tool and not may_be_own and technology <= 0:
         return False
     if declared.is_store and part.is_store:
         return technology >= 0

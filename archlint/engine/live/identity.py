@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from archlint.engine.findings.fingerprint import ADDRESS_VERSION, ALARMS, COMPONENT, fingerprints, route_steps
 from archlint.engine.findings.results import Report, ReportedFinding
-from archlint.importers.sources.cloud.topics import TOPICS
+from archlint.importers.sources.cloud.topics import queue_names
 from archlint.manifest.names import drafted_flow
 from archlint.production.charts import FORMER_NAMES
 from archlint.production.identity import NOWHERE, Address, Move, trail
@@ -62,8 +62,7 @@ def _fingerprint_history(
     production: Production,
 ) -> Iterator[tuple[str, ...]]:
     """Return for each finding all fingerprints by address that a baseline may have for it, the current one first."""
-    topics = {resource.address for resource in production.resources if resource.type in TOPICS}
-    queues = {name for name, address in addresses.items() if address in topics}
+    queues = queue_names(addresses, production)
     alarms = {" ".join((*ALARMS, name)): address for name, address in production.alarms.items()}
 
     history: list[list[str]] = []

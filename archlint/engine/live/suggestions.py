@@ -4,16 +4,19 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping
+from itertools import product
 from typing import Any
 
 from msgspec.structs import replace
 
 from archlint.engine.live.evidence import (
+    NAME,
     Candidate,
     Signs,
     declared_components,
     deployed_components,
     links_in,
+    references_of_workloads,
     signs_of,
     words,
 )
@@ -25,6 +28,7 @@ from archlint.manifest.matching import Matching
 _PRODUCTION_WORDS = frozenset({"prod", "production"})
 _CALLS = "calls"
 _CALL_WEIGHT = 2
+_DEAD_LETTER_WEIGHT = 3
 _MIN_SCORE = 2
 _MIN_FOREIGN_SCORE = 5.5
 """A workload that seems to belong to another application needs at least the component's name."""
@@ -36,8 +40,10 @@ Pair = tuple[str, str]
 def with_suggestions(layers: Layers, stated: dict[str, Any], matching: Matching, imported: Imported) -> Layers:
     """Return the layers with the best guess for each unmatched component, and the deployed ones that are left."""
     suggester = _Suggester(stated, matching, imported)
+    # A guess may put a link in doubt, but must not settle one by ruling out its rivals.
+    before_guessing = suggester.certain()
     suggester.assign()
-    certain = suggester.certain()
+    certain = {name: part for name, part in suggester.certain().items() if before_guessing.get(name) == part}
     orphans: list[Orphan] = []
     for orphan in (*matching.orphans, *matching.unmatched_networks):
         name = str(orphan.path[1])
@@ -45,7 +51,7 @@ def with_suggestions(layers: Layers, stated: dict[str, Any], matching: Matching,
             is_certain = certain.get(name) == likely
             orphans.append(replace(orphan, likely=likely, is_certain=is_certain, signs=suggester.reasons(name)))
         elif orphan in matching.orphans:
-            orphans.append(orphan)
+            orphans.append(replace(orphan, queues=suggester.queues_of(name)))
     return replace(layers, orphans=tuple(orphans), unclaimed=suggester.unclaimed())
 
 
@@ -67,6 +73,8 @@ class _Suggester:
 
     def __init__(self, stated: dict[str, Any], matching: Matching, imported: Imported) -> None:
         self.guesses: dict[str, str] = {}
+        self._queue_guesses: dict[str, str] = {}
+        """The guess for each `broker/topic` whose broker is several in the files."""
         declared = declared_components(stated)
         orphans = (orphan for orphan in (*matching.orphans, *matching.unmatched_networks) if not orphan.is_left_out)
         names = (str(orphan.path[1]) for orphan in orphans)
@@ -74,10 +82,14 @@ class _Suggester:
         deployed = deployed_components(imported)
         self._parts = {name: deployed[name] for name in matching.unmatched if name in deployed}
         self._linked = set(matching.names)
+        self._deployed_names = {name: part_name for part_name, name in matching.names.items()}
         self._neutral_words = _PRODUCTION_WORDS.union(words(stated["system"]["name"]))
         self._is_production = imported.inventory is None or imported.inventory.is_production
         self._links = links_in(imported.loaded.document.data or {})
         self._declared_links = links_in(stated)
+        self._declared_references = references_of_workloads(stated)
+        topics = (topic for part in deployed.values() for topic in part.fields.get("topics", {}).values())
+        self._dead_letter_queues = {str(topic.get("dead_letter")).partition("/")[0] for topic in topics}
         self._signs: dict[Pair, Signs] = {
             (name, part.name): signs
             for name, orphan in self._orphans.items()
@@ -92,6 +104,13 @@ class _Suggester:
         while pair := self._best_pair() or self._last_pair():
             self.guesses[pair[0]] = pair[1]
             self._add_calls(pair)
+        self._assign_queues()
+
+    def queues_of(self, name: str) -> tuple[tuple[str, str], ...]:
+        """Return each topic of a broker that seems to be a queue of its own, with that queue."""
+        topics = self._orphans[name].fields.get("topics", ()) if name in self._orphans else ()
+        guesses = ((topic, self._queue_guesses.get(f"{name}/{topic}")) for topic in topics)
+        return tuple((topic, queue) for topic, queue in guesses if queue)
 
     def certain(self) -> dict[str, str]:
         """Return the workload of each component whose name or technology has only one reading."""
@@ -106,9 +125,37 @@ class _Suggester:
         best: dict[str, float] = {}
         for pair in sorted(self._signs, key=self._score):
             best[pair[1]] = self._score(pair)
-        parts = (part for part in self._parts.values() if part.name not in self.guesses.values())
+        taken = {*self.guesses.values(), *self._queue_guesses.values()}
+        parts = (part for part in self._parts.values() if part.name not in taken)
         ranked = sorted(parts, key=lambda part: (part.name not in best, -best.get(part.name, 0), part.is_tool))
         return tuple((part.name, _kind(part)) for part in ranked if part.section != "networks" or part.name in best)
+
+    def _assign_queues(self) -> None:
+        """Guess a queue for each topic of the brokers that have several, and got no guess."""
+        queues = [part for part in self._parts.values() if part.is_queue and part.name not in self.guesses.values()]
+        scores: dict[Pair, float] = {}
+        for name, broker in self._orphans.items():
+            topics = broker.fields.get("topics", ())
+            if name not in self.guesses and len(topics) > 1:
+                for topic, queue in product(topics, queues):
+                    scores[f"{name}/{topic}", queue.name] = self._queue_score(broker, topic, queue)
+        for reference, queue_name in sorted(scores, key=lambda pair: (-scores[pair], len(pair[1]))):
+            is_open = reference not in self._queue_guesses and queue_name not in self._queue_guesses.values()
+            if is_open and scores[reference, queue_name] >= _MIN_SCORE:
+                self._queue_guesses[reference] = queue_name
+
+    def _queue_score(self, broker: Candidate, topic: str, queue: Candidate) -> float:
+        """Return the weight of the signs, in its name and its users, that a topic is this queue."""
+        alone = replace(broker, name=topic, words=words(topic), fields={})
+        signs = signs_of(alone, queue)
+        # A dead letter queue has the name of its source in its own.
+        is_dead_letter = queue.name in self._dead_letter_queues
+        if signs is None or self._is_of_another_stage(queue, alone):
+            return 0
+        deployed_names = self._deployed_names | self.guesses
+        users = (name for name, reference in self._declared_references if reference == f"{broker.name}/{topic}")
+        shared_users = sum((deployed_names.get(name), queue.name) in self._links for name in users)
+        return signs.get(NAME, 0) + _CALL_WEIGHT * shared_users - _DEAD_LETTER_WEIGHT * is_dead_letter
 
     def _score(self, pair: Pair) -> float:
         return sum(self._signs[pair].values())
@@ -160,6 +207,8 @@ class _Suggester:
         parts = [self._parts[pair[1]] for pair in pairs if not self._is_of_another_application(pair)]
         parts = [part for part in parts if part.section == orphan.section or (part.is_store and orphan.is_store)]
         parts = [part for part in parts if not part.is_doubted]
+        if not orphan.is_tool:
+            parts = [part for part in parts if not part.is_tool_by_role or part.words == orphan.words]
         named = {part.name for part in parts if part.has_name_of(orphan)}
         if named or orphan.section in ("services", "jobs"):
             return named
@@ -177,11 +226,12 @@ class _Suggester:
         name, part_name = pair
         siblings = self._linked.union(self.guesses.values()) - {part_name, self.guesses.get(name)}
         family = _family(part_name)
-        if not siblings or family in {*map(_family, (*siblings, name)), *self._neutral_words}:
+        own_families = {*map(_family, (*siblings, name)), *self._neutral_words}
+        if not siblings or family in own_families:
             return False
         users = {user for user, target in self._links if target == part_name}
         if self._parts[part_name].is_store and users:
-            return users.isdisjoint(siblings)
+            return own_families.isdisjoint(map(_family, users))
         if _CALLS in self._signs[pair]:
             return False
         services = (part for part in self._parts.values() if part.section == "services" and part.name != part_name)

@@ -3,17 +3,22 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Mapping
 from functools import cached_property
 from typing import Any
 
 from msgspec.structs import replace
 
 from archlint.analysis.limits.filling import read_settings
+from archlint.analysis.orchestration import HOSTING_TECHNOLOGIES
 from archlint.importers import DEPLOYED
 from archlint.importers.importing import Imported
 from archlint.knowledge.catalogue import Catalogue
+from archlint.manifest import layers
 from archlint.manifest.loading import load_document
 from archlint.manifest.manifest import Manifest
+from archlint.manifest.matching import STORES, components_of
+from archlint.manifest.names import normal
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import ABSENT, value_at
@@ -24,6 +29,8 @@ lazy from archlint.manifest.fast_path.plans import plan_at
 lazy from archlint.manifest.fast_path.specs import can_read
 lazy from archlint.manifest.text.writing import flow
 
+ROUTING_KINDS = ("balancer", "gateway")
+"""Kinds of network that the files don't tell apart: an ingress or an ALB is both."""
 _AUTHORITATIVE_SOURCES = (*DEPLOYED, "istio", "envoy")
 """Sources whose files decide what runs. All others describe it."""
 _UNITS = (
@@ -32,6 +39,36 @@ _UNITS = (
     ("", 1),
 )
 """The units to write a number in, the largest of each dimension first."""
+
+
+def namesakes_of_another_kind(manifest: dict[str, Any], draft: dict[str, Any]) -> set[str]:
+    """Return the manifest's components that only share a name with a drafted one, as a bucket may with its CDN."""
+    drafted = {normal(name): (section, fields) for section, name, fields in components_of(draft)}
+    namesakes = set()
+    for section, name, fields in components_of(manifest):
+        other_section, other = drafted.get(normal(name), (section, {}))
+        is_matched_by_name = fields.get(layers.DEPLOYED, layers.ELSEWHERE) == layers.ELSEWHERE
+        if is_matched_by_name and section != other_section and _are_apart({section: fields, other_section: other}):
+            namesakes.add(name)
+    return namesakes
+
+
+def _are_apart(by_section: Mapping[str, Mapping[str, Any]]) -> bool:
+    """Return whether the sections and technologies of two components rule out that they are the same."""
+    others = by_section.keys() - STORES
+    if not others or not others <= {"services", "jobs", "networks"}:
+        return False
+    if not all("technology" in fields for fields in by_section.values()):
+        return False
+    catalogue = Catalogue()
+    first, second = (catalogue.running(fields["technology"], fields.get("mode")) for fields in by_section.values())
+    if not set(first.lineage).isdisjoint(second.lineage):
+        return False
+    if len(others) == 1:  # the other one is a store
+        return True
+    # A proxy that the team runs may be a service too, unlike a provider's CDN or gateway.
+    network = catalogue.technology(by_section["networks"]["technology"]) if "networks" in others else None
+    return network is not None and network.machines != "own"
 
 
 class DraftValues:
@@ -57,6 +94,8 @@ class DraftValues:
         origin = self._finished.origin(source)
         parent = source[:-1]
         is_default = source in self._finished.defaults or parent in self._finished.defaults
+        if source[0] == "networks" and source[2:] == ("kind",):
+            is_default = is_default or value_at(self._draft.data, source) in ROUTING_KINDS
         return origin is None or is_default or bool(origin.basis) or origin.file.name in self._descriptive_files
 
     def is_same(self, written: Path, source: Path) -> bool:
@@ -79,6 +118,13 @@ class DraftValues:
         if equal(manifest_value, drafted, "technology"):
             return len(manifest_value.partition("@")[2]) > len(drafted.partition("@")[2])
         return self._is_variant(self._written, written, drafted)
+
+    def is_platform_of(self, written: Path, source: Path) -> bool:
+        """Return whether the drafted technology runs the manifest's, as ECS or Lambda runs Express."""
+        if written[0] not in ("services", "jobs") or written[2:] != ("technology",):
+            return False
+        declared = value_at(self._written.data, written)
+        return self._is_platform(value_at(self._draft.data, source)) and not self._is_platform(declared)
 
     def setting_for(self, written: Path, component: Path) -> tuple[str, bool, str] | None:
         """Return the imported setting that implies the field at `written`, whether both agree, and the implied value.
@@ -111,6 +157,12 @@ class DraftValues:
     @cached_property
     def _catalogue(self) -> Catalogue:
         return Catalogue()
+
+    def _is_platform(self, name: str) -> bool:
+        """Return whether a workload's technology says where it runs, and not what."""
+        technology = self._catalogue.technology(name)
+        is_managed = technology is not None and technology.machines in ("rented", "none")
+        return is_managed or self._catalogue.running(name).slug in HOSTING_TECHNOLOGIES
 
     def _are_compatible(self, written: Path, source: Path) -> bool:
         """Return whether one technology is a variant of the other, as a managed PostgreSQL is, and versions agree."""

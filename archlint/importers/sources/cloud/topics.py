@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 from archlint.importers.drafting.draft import Component, Statement
 from archlint.importers.drafting.resources import Cloud, Resource, topic_name
 from archlint.importers.sources.cloud.facts import state_seconds
+from archlint.production.identity import Address
+from archlint.production.model import Production
 from archlint.production.parts import Origin
 from archlint.production.values import Value
 
@@ -18,6 +22,12 @@ def topic_of(resource: Resource) -> str:
 def is_topic(resource: Resource) -> bool:
     """Return whether the resource is a queue, topic, stream or bus that is drafted as a broker with one topic."""
     return resource.component is not None and resource.component.section == "brokers" and resource.type in TOPICS
+
+
+def queue_names(addresses: Mapping[str, Address], production: Production) -> set[str]:
+    """Return the names of the brokers that are a single queue, topic, stream or bus."""
+    topics = {resource.address for resource in production.resources if resource.type in TOPICS}
+    return {name for name, address in addresses.items() if address in topics}
 
 
 TOPICS = frozenset(
