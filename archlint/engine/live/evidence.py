@@ -192,7 +192,8 @@ def signs_of(declared: Candidate, part: Candidate) -> Signs | None:
         signs["route"] = 2
     if declared.count is not None and part.count is not None:
         # Most workloads have one replica, so that says little.
-        signs["replicas"] = -1 if declared.count != part.count else 0.5 if part.count == 1 else 2
+        weight = 0.5 if part.count == 1 else 2
+        signs["replicas"] = weight if declared.count == part.count else -1
     if "every" in declared.fields and declared.fields["every"] == part.fields.get("every"):
         signs["schedule"] = 2
     if declared.section == part.section == "services":
