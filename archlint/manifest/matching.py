@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from itertools import count
 from typing import Any
 
 from archlint.manifest.fast_path.compiled import MODELS
@@ -88,15 +89,25 @@ class Matching:
 
     `tree` is the fitted draft. `names` has the manifest's name for each drafted name that it matches. `problems` are
     names that clash; with any of them, the tree is not fitted. `stand_ins` are drafted components that no file deploys.
+    `unlinked` names the manifest's components that are not the drafted ones of the same name.
     """
 
-    def __init__(self, stated: dict[str, Any], draft: dict[str, Any], stand_ins: Collection[Path] = ()) -> None:
+    def __init__(
+        self,
+        stated: dict[str, Any],
+        draft: dict[str, Any],
+        stand_ins: Collection[Path] = (),
+        unlinked: Collection[str] = (),
+    ) -> None:
+        self._unlinked = unlinked
         self._stand_ins = {path[1] for path in stand_ins}
         """The names of drafted components that no file deploys."""
         self._stated = stated
         self._section_by_drafted_name = {name: section for section, name, _ in components_of(draft)}
         self.tree = DraftNode.of(draft)
         self.names: dict[str, str] = {}
+        self.displaced: dict[str, str] = {}
+        """The new name of each unmatched drafted component whose name the manifest uses for another."""
         self.link_settings: dict[Path, DraftNode] = {}
         """The drafted fields for each link that only the manifest has, by the link's path."""
         self.orphans: list[Orphan] = []
@@ -110,6 +121,10 @@ class Matching:
         matches = self._match_components()
         if not self.problems:
             self._fit_draft(matches)
+
+    def joined_name(self, drafted_name: str) -> str:
+        """Return the name that a drafted component has in the fitted draft."""
+        return self.names.get(drafted_name) or self.displaced.get(drafted_name, drafted_name)
 
     def _match_components(self) -> dict[str, Path]:
         """Return the manifest's path for each drafted name that it matches, and record clashes and orphans.
@@ -127,7 +142,7 @@ class Matching:
             is_exact_match = deployed_name in self._section_by_drafted_name
             drafted_name = deployed_name if is_exact_match else by_normal_name.get(normal(deployed_name))
 
-            if drafted_name is None:
+            if drafted_name is None or name in self._unlinked:
                 unmatched.append(((section, name), deployed_name))
             elif drafted_name in matches:
                 _, other = matches[drafted_name]
@@ -142,7 +157,6 @@ class Matching:
         self.unmatched = [
             name for name in self._section_by_drafted_name if name not in matches and name not in self._stand_ins
         ]
-        self.problems += self._clashes(self.unmatched)
         has_free_network = any(self._section_by_drafted_name[name] == "networks" for name in self.unmatched)
         for path, deployed_name in unmatched:
             if orphan := self._orphan(path, deployed_name):
@@ -152,13 +166,21 @@ class Matching:
                 self.unmatched_networks.append(Orphan(path, deployed_name, route))
         return matches
 
-    def _clashes(self, unmatched_drafted: list[str]) -> Iterator[Problem]:
-        """Yield a problem for each component whose name belongs to a different component in the deployment files."""
-        for section, name, fields in components_of(self._stated):
-            if name in unmatched_drafted:
-                message = f"'{name}' is deployed as '{fields[DEPLOYED]}', but the deployment files also define '{name}'"
-                hint = f"Rename this component, or add one with `deployed: {name}`."
-                yield Problem("MAN003", message, (section, name), "key", hint=hint)
+    def _free_names(self, matched: Collection[str]) -> dict[str, str]:
+        """Return a name such as `web-2` for each unmatched drafted component whose name the manifest also has."""
+        stated_names = [name for _, name, _ in components_of(self._stated)]
+        unlinked = set(map(normal, self._unlinked))
+        unmatched = (name for name in self._section_by_drafted_name if name not in matched)
+        clashing = [name for name in unmatched if name in stated_names or normal(name) in unlinked]
+        if not clashing:
+            return {}
+        taken = set(map(normal, (*stated_names, *self._section_by_drafted_name)))
+        free_names = {}
+        for name in clashing:
+            numbered = (f"{name}-{number}" for number in count(2))
+            free_names[name] = next(option for option in numbered if normal(option) not in taken)
+            taken.add(normal(free_names[name]))
+        return free_names
 
     def _orphan(self, path: Path, deployed_name: str) -> Orphan | None:
         """Return the record of a component that the files do not have.
@@ -179,7 +201,11 @@ class Matching:
         self.names = {name: str(path[1]) for name, path in matches.items() if name not in left_out}
         renamed = {name: stated_name for name, stated_name in self.names.items() if name != stated_name}
         dropped = dict.fromkeys(left_out, "")  # an empty name drops the reference
-        self._rename_references(renamed | dropped)
+        self.displaced = self._free_names(matches)
+        self._rename_references(renamed | self.displaced | dropped)
+        for name, free_name in self.displaced.items():
+            components = self.tree.value[self._section_by_drafted_name[name]].value
+            components[free_name] = components.pop(name)
 
         # Take all matched components out first, so that a new name can't overwrite one that is still to move.
         nodes = {name: self.tree.value[self._section_by_drafted_name[name]].value.pop(name) for name in matches}
@@ -208,7 +234,8 @@ class Matching:
     def _rename_flows(self) -> None:
         """Rename the drafted flows, which are named after their entry, to follow the renamed components."""
         if flows := self.tree.value.get("flows"):
-            names = {drafted_flow(name): drafted_flow(stated_name) for name, stated_name in self.names.items()}
+            renamed = self.names | self.displaced
+            names = {drafted_flow(name): drafted_flow(new_name) for name, new_name in renamed.items()}
             flows.value = {names.get(name, name): flow for name, flow in flows.value.items()}
 
     def _drop_misread(self) -> None:

@@ -18,7 +18,7 @@ def replace_placeholder(placeholder: PlaceholderTopic, manifest_data: dict[str, 
 
     Declared topics that may hold jobs inherit the placeholder's retry settings, even if it stays.
     """
-    broker_name = matching.names.get(placeholder.broker, placeholder.broker)
+    broker_name = matching.joined_name(placeholder.broker)
     reference = f"{broker_name}/{placeholder.worker}"
     tree = matching.tree
     worker_name = matching.names[placeholder.worker]

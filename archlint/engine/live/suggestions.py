@@ -72,6 +72,9 @@ class _Suggester:
         names = (str(orphan.path[1]) for orphan in orphans)
         self._orphans = {name: declared[name] for name in names if name in declared}
         deployed = deployed_components(imported)
+        for name in matching.displaced.keys() & deployed.keys():
+            if deployed[name].is_doubted:  # its name would outweigh the signs for the workload that production runs
+                del deployed[name]
         self._parts = {name: deployed[name] for name in matching.unmatched if name in deployed}
         self._linked = set(matching.names)
         self._neutral_words = _PRODUCTION_WORDS.union(words(stated["system"]["name"]))

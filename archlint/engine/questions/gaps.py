@@ -194,7 +194,7 @@ class GapFinder:
         self._draft = draft
         not_production = draft.not_production if draft else set()
         if draft and draft.named and only is None:
-            not_production = {*not_production, *unrelated_components(system, draft.unnamed)}
+            not_production = {*not_production, *unrelated_components(system, [*map(draft.joined_name, draft.unnamed)])}
         self._scope = QuestionScope(system, not_production, only, draft.state_stores if draft else ())
         self._max_places = _MAX_CANDIDATES if only is None else None
         self._codes_of_topics = [check.code for check in checks if check.asks == "consumes"]

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 
 from archlint.importers.selection.candidates import Candidates, RuleMatches
-from archlint.importers.selection.environments import distance, kind_of, read_path, words_of
+from archlint.importers.selection.environments import PRODUCTION, distance, kind_of, read_path, words_of
 from archlint.importers.selection.evidence import (
     ComposeFile,
     ComposeService,
@@ -86,9 +86,45 @@ def other_environment(layout: Layout, file: ComposeFile) -> str | None:
 def is_deployed_otherwise(layout: Layout, project: Project) -> bool:
     """Return whether other files deploy production instead of this Compose project.
 
-    That is never assumed for a Swarm stack, or a project named for the wanted environment.
+    That is never assumed for a Swarm stack. A name for the wanted environment counts unless the content contradicts it.
     """
-    return not (_is_for_environment(layout, project) or _wants_test_or_lower(layout)) and _do_others_deploy(project)
+    if project.is_swarm_stack or _wants_test_or_lower(layout):
+        return False
+    if _is_named_for_environment(layout, project) and not _is_production_only_by_name(layout, project):
+        return False
+    return _do_others_deploy(project)
+
+
+def _is_production_only_by_name(layout: Layout, project: Project) -> bool:
+    """Return whether a project that is named for production is still set up for development, with all its layers."""
+    if layout.wanted.kind != PRODUCTION or any(map(layout.is_stated, project.layers)):
+        return False
+    if not _is_set_up_for_development(project):
+        return False
+    # Machines may run the project and functions may only help it, so what else is read must run an application.
+    others = (other for other in project.deployed() if other.technology not in _MACHINES)
+    return not project.technologies or any(other.image or other.folder is not None for other in others)
+
+
+def _is_set_up_for_development(project: Project) -> bool:
+    """Return whether a project's applications have signs of development that a real override would replace."""
+    services = [service for service in project.services if not service.has_profile]
+    tools = _tools_among(services)
+    applications = [service for service in services if service.name not in tools and _runs_own_code(service)]
+    if any(map(_runs_from_checkout, applications)):
+        return True
+    # A real override may leave a tool or a variable of its base in place.
+    if any(service.survives_a_reboot for service in applications):
+        return False
+    uses_tool = not _hosts_named_by(applications).isdisjoint(tools)
+    return uses_tool or any(next(_signs_of_development(service), None) for service in applications)
+
+
+def _runs_from_checkout(service: ComposeService) -> bool:
+    """Return whether a service runs a development server or mounted source code, even in a stock image."""
+    if service.mounts_its_source or any(map(RELOADING.search, service.commands)):
+        return True
+    return not service.is_built and not word_set("folder of source").isdisjoint(service.source_paths)
 
 
 def is_spare_template(layout: Layout, template: ComposeTemplate) -> bool:
@@ -103,7 +139,7 @@ def sign_of_development(layout: Layout, project_or_layer: Layer | Project) -> st
     if isinstance(project_or_layer, Project) and _is_for_environment(layout, project_or_layer):
         return None
     services = [service for service in project_or_layer.services if not service.has_profile]
-    tools = {service.name: tool for service in services for tool in _TOOLS if _TOOLS[tool].search(service.image)}
+    tools = _tools_among(services)
     others = [service for service in services if service.name not in tools]
     # How the application runs always decides. A tool may be left in production too, so it is weighed.
     for service in others:
@@ -113,6 +149,11 @@ def sign_of_development(layout: Layout, project_or_layer: Layer | Project) -> st
         name = next(iter(tools))
         return f"'{name}' is {tools[name]}"
     return None
+
+
+def _tools_among(services: list[ComposeService]) -> dict[str, str]:
+    """Return what each tool for developers is, by the name of its service."""
+    return {service.name: tool for service in services for tool in _TOOLS if _TOOLS[tool].search(service.image)}
 
 
 def _weight_of_tools(names: set[str], others: list[ComposeService]) -> int:
@@ -178,7 +219,7 @@ def is_left_over(layout: Layout, project: Project) -> bool:
     """Return whether a project is named for production, although no script runs it and other files deploy.
 
     The project must include one of the team's own applications. It doesn't count if the other files deploy only
-    machines, because one of those may run it.
+    machines, because one of those may run it. No script can run a fragment without its base.
     """
     if project.is_swarm_stack:
         return False
@@ -194,7 +235,7 @@ def is_left_over(layout: Layout, project: Project) -> bool:
     for path in project.layers:
         # Scripts identify a file with a generic name, such as `compose.yml`, by its folder.
         name = posixpath.basename(path) if distinctive_words(path) else posixpath.dirname(path)
-        if name and layout.pipelines.may_run(name):
+        if name and not project.is_fragment and layout.pipelines.may_run(name):
             return False
     return _do_others_deploy(project, is_named=True)
 

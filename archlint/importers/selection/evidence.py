@@ -307,6 +307,8 @@ class Project(Candidate, frozen=True, eq=False):
     """What else deploys and was not read."""
     is_swarm_stack: bool = False
     """Whether it has Swarm's placement and update rules, and names no other environment than the wanted one."""
+    is_fragment: bool = False
+    """Whether it only changes services that none of its layers defines."""
 
     @property
     def paths(self) -> Iterable[str]:

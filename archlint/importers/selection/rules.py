@@ -198,7 +198,8 @@ RULES = (
          finds=each(seen.ComposeFile, compose.other_environment)),
     Rule("deployed-otherwise", "use", "development",
          "A Procfile, or a Compose file not named for production, if other files may deploy its application. So is "
-         "a Compose file next to them that neither restarts an application nor runs a release of one. A Swarm stack "
+         "a Compose file next to them that neither restarts an application nor runs a release of one. A name for "
+         "production doesn't count if the merged files still mount source code or show similar signs. A Swarm stack "
          "with placement and update rules is read, unless it names another environment",
          "production is deployed from other files",
          finds=each(seen.Project, compose.is_deployed_otherwise)
@@ -239,8 +240,8 @@ RULES = (
          "an Argo CD plugin supplies its values, so it was read without them",
          finds=each(seen.PluginChart, lambda layout, chart: True)),
     Rule("compose-left-over", "doubt", "deploys",
-         "A production Compose file that no script runs, if other files deploy the application",
-         "other files deploy the application, and no pipeline or script runs this one",
+         "A production Compose file that no script runs or that lacks its base, if other files deploy the application",
+         "other files deploy the application, and no pipeline or script runs this one as it is",
          finds=each(seen.Project, compose.is_left_over)),
     Rule("deprecated", "doubt", "deploys", "Its README opens by saying that it is deprecated or destroyed", "{}",
          finds=each(str, doubts.deprecation_notice)),
@@ -257,6 +258,8 @@ _PROVEN = (
 GUESSES = frozenset(rule.name for rule in RULES if rule.role != "deploys").difference(_PROVEN)
 """The rules that may skip a path wrongly. Only a file's content, a root that applies it or the team proves its role."""
 
+VALUE_DOUBTS = ("ytt-template", "no-production-values", "chart-of-plug-in")
+"""These doubt the values that a file was read with, not that production runs its workloads."""
 MEMBER_RULES = ("beside-production", "own-environment")
 """These skip a resource or object in a file that may be read."""
 COPY_RULES = ("same-application", "built-already", "base-of-unused")

@@ -160,7 +160,6 @@ def test_the_section_of_the_manifest_counts(check):
     ("stated", "code", "words"),
     [
         ("services:\n  a: {deployed: web}\n  b: {deployed: web}\n", "MAN003", "both match 'web'"),
-        ("services:\n  prices: {deployed: web}\n", "MAN003", "the deployment files also define 'prices'"),
         ("services:\n  web: {replicas: many}\n", "MAN005", "many"),
         ("defaults: {service: {deployed: elsewhere}}\n", "MAN002", "can't be set in `defaults`"),
     ],

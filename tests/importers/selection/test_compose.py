@@ -235,3 +235,31 @@ def test_the_error_for_a_folder_without_components_names_the_sign(tmp_path, monk
     (tmp_path / "compose.yaml").write_text(BASE + MOCK)
     assert main(["check", "--from", "auto", "."]) == 2
     assert IS_MOCK in "".join(capsys.readouterr())
+
+
+MOUNTED = "services:\n  web: {image: 'node:22', volumes: ['.:/app'], command: npm run dev}\n"
+BUILT = "services:\n  web: {build: ., volumes: ['./src:/app/src'], command: npm run dev}\n"
+MAILING = "services:\n  web: {build: ., environment: [SMTP_HOST=mail]}\n  mail: {image: axllent/mailpit}\n"
+STARTED = "services:\n  web: {command: npm start}\n"
+REPLACED = "services:\n  web: {command: npm start, volumes: !reset []}\n"
+MACHINE = 'resource "aws_instance" "host" {\n  instance_type = "t3.large"\n}\n'
+
+
+@pytest.mark.parametrize(
+    ("base", "override", "others", "is_production"),
+    [
+        (MOUNTED, STARTED, {"k8s/app.yaml": DEPLOYMENT}, False),
+        (BUILT, STARTED, {"k8s/app.yaml": DEPLOYMENT}, False),
+        (MAILING, STARTED, {"k8s/app.yaml": DEPLOYMENT}, False),
+        (MOUNTED, "services:\n  web: {volumes: !reset []}\n", {"k8s/app.yaml": DEPLOYMENT}, False),
+        (MOUNTED, REPLACED, {"k8s/app.yaml": DEPLOYMENT}, True),
+        (BUILT, REPLACED, {"k8s/app.yaml": DEPLOYMENT}, True),
+        (MAILING, "services:\n  web: {restart: always}\n", {"k8s/app.yaml": DEPLOYMENT}, True),
+        (MOUNTED, STARTED, {}, True),
+        (MOUNTED, STARTED, {"infra/main.tf": MACHINE}, True),
+    ],
+)
+def test_the_merged_content_outweighs_a_name_for_production(searched, base, override, others, is_production):
+    imported = searched({"compose.yml": base, "compose.prod.yml": override, **others})
+    assert ("web" in replicas(imported)) == is_production
+    assert ("compose.prod.yml" in paths(imported, "development")) != is_production

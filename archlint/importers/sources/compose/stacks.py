@@ -127,6 +127,7 @@ class Projects:
             has_jobs,
             self._unread_deployments,
             self._is_swarm_stack(layers),
+            is_fragment=self._undefined_services(layers).issuperset(service.name for service in services),
         )
 
     def _deployed_services(self) -> list[DeployedService]:
