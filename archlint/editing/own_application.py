@@ -133,8 +133,10 @@ def _named_folders(joined: JoinedManifest, applications: list[_Application]) -> 
 
 def _explaining_folder(ranked: list[_Application], declared: list[Candidate]) -> set[PurePath]:
     """Return the folder of the application that explains most of the manifest, and more of it than any other."""
-    best, second, *_ = (*(_explained(application, declared) for application in ranked[:2]), 0, 0)
-    return {ranked[0].folder} if best > max(second, len(declared) / 2, 1) else set()
+    if not ranked:
+        return set()
+    best, *runner_up = (_explained(application, declared) for application in ranked[:2])
+    return {ranked[0].folder} if best > max(*runner_up, len(declared) / 2, 1) else set()
 
 
 def _explained(application: _Application, declared: list[Candidate]) -> int:
