@@ -33,6 +33,7 @@ class FlowImpact(Struct, frozen=True):
     reached: int
     blocks: bool
     matters_to: Callable[[Flow], bool] = lambda _: True
+    is_delay: bool = False
 
 
 class BlastRadius:
@@ -120,7 +121,7 @@ class BlastRadius:
         delayed = needing & ~waiting
         return [
             FlowImpact(harmed=stopped, reached=stopped, blocks=True, matters_to=outage.is_significant_for),
-            FlowImpact(harmed=delayed, reached=needing | stopped, blocks=True, matters_to=outage.breaks_later_work_of),
+            FlowImpact(delayed, needing | stopped, blocks=True, matters_to=outage.breaks_later_work_of, is_delay=True),
         ]
 
     def _impacts_of_data_loss(self, subject: Element) -> list[FlowImpact]:

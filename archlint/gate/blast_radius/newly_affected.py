@@ -22,13 +22,14 @@ FlowName = tuple[str, str]
 class Affected(Struct, frozen=True):
     """A flow that a finding newly reaches, or the target of a harmful write that it newly duplicates.
 
-    `is_first` means that the finding reached none of its flows before.
+    `is_first` means that the finding reached none of its flows before. `is_delay` means that only queued work waits.
     """
 
     name: str
     is_write: bool
     blocks: bool
     is_first: bool = False
+    is_delay: bool = False
 
 
 class NewlyAffected:
@@ -67,7 +68,8 @@ class NewlyAffected:
         for flow in self._head.units.flows_in(impact.harmed & flows):
             if not is_best_effort(flow) and impact.matters_to(flow):
                 name = flow.name if flow.system.name == finding.system else flow.label
-                yield Affected(name, is_write=False, blocks=blocks, is_first=not impact.harmed & ~flows)
+                is_first = not impact.harmed & ~flows
+                yield Affected(name, is_write=False, blocks=blocks, is_first=is_first, is_delay=impact.is_delay)
 
     def _writes(self, finding: ReportedFinding, base_findings: Sequence[ReportedFinding]) -> list[Affected]:
         """Return the targets to which the finding's retry or redelivery now duplicates more harmful writes."""
