@@ -60,8 +60,8 @@ def test_single_databases_come_before_the_practices_of_pods(run_on_files):
     pods = exposed("desk", 3, "ferry.org") | exposed("maps", 2, "maps.ferry.org")
     screen = run_on_files(stores | pods, *CHECK, "--select", "LAW120,LIM190")
     assert re.findall(r"(?m)^\S+ warning ([A-Z]+\d+)", screen) == ["LAW120", "LIM190"]
-    assert re.findall(r"(?m)^  \S+ warning ([A-Z]+\d+)", screen) == ["LAW120", *["LIM190"] * 6]
-    assert screen.count("Also at") == 3  # the practices that both workloads lack in the same way
+    assert re.findall(r"(?m)^  \S+ warning ([A-Z]+\d+)", screen) == ["LAW120", *["LIM190"] * 5]
+    assert screen.count("Also at") == 4  # the practices that both workloads lack in the same way
     concise = run_on_files({}, *CHECK, "--select", "LIM190", "--format", "full")
     rules = set(re.findall(r"LIM190/(?:requests|memory-limit|readiness-probe|spread|disruption-budget)", concise))
     assert len(rules) == 5
