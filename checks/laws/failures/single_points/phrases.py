@@ -85,7 +85,7 @@ def _hits_through_inferred_calls(point: SinglePoint) -> list[Hit]:
     """Return the hits whose entry needs the lost components only through a call that may not exist."""
     if not point.place.system.inferred_links:
         return []
-    reached = with_callers(point.components, lambda edge: edge.hard)
+    reached = with_callers(point.components, lambda edge: edge.fails_requests)
     confirmed = with_callers(point.components, _is_known_to_be_needed)
     return [
         hit
@@ -96,7 +96,7 @@ def _hits_through_inferred_calls(point: SinglePoint) -> list[Hit]:
 
 def _is_known_to_be_needed(edge: Dependency) -> bool:
     origin = edge.source.system.inferred_links.get(edge.item.path)
-    return edge.hard and not (origin and origin.may_not_exist)
+    return edge.fails_requests and not (origin and origin.may_not_exist)
 
 
 def effect_of(point: SinglePoint) -> str:
