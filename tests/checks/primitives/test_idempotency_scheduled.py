@@ -155,6 +155,5 @@ def test_findings_and_questions_stay_on_a_crowded_screen(section):
     calls = [*(f"to: {name}, {NO_KEY}" for name in ("post", "bank", "tax")), f"to: cards, {UNSET}"]
     text = scheduled(section, calls, rest, services=f"web: {{replicas: 1, calls: [{', '.join(stores)}]}}")
     shown = " ".join(screen(text).split())
-    assert "a write to 'bank'" in shown
-    assert "a write to 'tax'" in shown
+    assert re.search(r"a write to 'tax' Also at \S+ \(bank\)", shown)
     assert "calls[cards].idempotency:" in shown
