@@ -23,6 +23,10 @@ class File(Struct, frozen=True):
     read: Callable[[int], bytes]
     """Takes the maximum number of bytes to return, or -1 for all."""
 
+    @classmethod
+    def with_content(cls, content: bytes) -> File:
+        return cls(lambda at_most: content[: None if at_most < 0 else at_most])
+
 
 class Folder(Struct, frozen=True):
     """A folder with the entries that the disk has there, and the replaced nodes below it."""

@@ -185,7 +185,7 @@ class Revision:
         other = copy.copy(self)
         # `changed` is cached, so fix it before the contents differ.
         other.changed = self.changed
-        other.tree = Overlay({**self.tree.nodes, **{path: _file_with(real[path]) for path in real}}, self.label)
+        other.tree = Overlay({**self.tree.nodes, **{path: File.with_content(real[path]) for path in real}}, self.label)
         other._cached_contents = self._cached_contents | {self.from_root(path): real[path] for path in real}
         return other
 
@@ -344,10 +344,6 @@ def _nearest_folder(path: Path) -> Path:
     """Return the path if it is a folder, else its nearest parent that exists."""
     # The name given to standard input does not have to exist.
     return next(folder for folder in (path, *path.parents) if folder.is_dir())
-
-
-def _file_with(content: bytes) -> File:
-    return File(lambda at_most: content[: None if at_most < 0 else at_most])
 
 
 def _contents_by_path(blobs: list[Blob], repository: Repository) -> dict[str, bytes]:

@@ -66,7 +66,8 @@ class FileTrials:
             return None
         tree = head.request.tree
         nodes: dict[str, Node] = dict(tree.nodes) if isinstance(tree, Overlay) else {}
-        nodes |= {tree.real(name): _file_with(text) if text else None for name, text in texts.items()}
+        for name, text in texts.items():
+            nodes[tree.real(name)] = File.with_content(text.encode(errors="replace")) if text else None
         request = replace(head.request, tree=Overlay(nodes), allow_empty=True, tries_fixes=False)
         context = self._context
         report = check_revision(head.sources, request, admit_all, context.settings_of, context.registry).report
@@ -109,8 +110,3 @@ def _are_worse(findings: Sequence[ReportedFinding], others: Sequence[ReportedFin
         return len(findings) > len(others)
     # No tolerance: each of several small edits is a cause.
     return any(is_worse(finding, other, tolerance=1) for finding, other in zip(findings, others, strict=True))
-
-
-def _file_with(text: str) -> File:
-    content = text.encode(errors="replace")
-    return File(lambda at_most: content[: None if at_most < 0 else at_most])
