@@ -26,6 +26,7 @@ from archlint.report.findings.folding import (
     Fold,
     affected_sentences,
     first_values,
+    fold_by,
     needed_remarks,
     split_by_fix,
     subject_of,
@@ -293,10 +294,7 @@ def _also_edited(edits: Sequence[WrittenEdit]) -> str:
 
 def _fold_similar(findings: Iterable[ReportedFinding]) -> list[Fold]:
     """Return the findings in their order. Those of one rule that differ only in names are one fold."""
-    groups: dict[Hashable, list[ReportedFinding]] = {}
-    for finding in findings:
-        groups.setdefault(similarity_key(finding), []).append(finding)
-    return [Fold(first, tuple(others)) for first, *others in groups.values()]
+    return fold_by(findings, similarity_key)
 
 
 def _with_caveats(text: str, fold: Fold, assumptions: Iterable[str]) -> str:

@@ -116,6 +116,14 @@ def lines_of(
     return abridged(places, most)
 
 
+def fold_by(findings: Iterable[ReportedFinding], key: Callable[[ReportedFinding], Hashable]) -> list[Fold]:
+    """Return the findings in their order, with those that have the same key as one fold."""
+    groups: dict[Hashable, list[ReportedFinding]] = {}
+    for finding in findings:
+        groups.setdefault(key(finding), []).append(finding)
+    return [Fold(first, tuple(others)) for first, *others in groups.values()]
+
+
 def fold_findings(findings: Iterable[ReportedFinding]) -> tuple[Fold, ...]:
     """Return the unsuppressed findings in order, with each large group of one cause folded into its first."""
     return _folds(distinct_findings(findings))
@@ -203,10 +211,8 @@ def _with_others(fold: Fold) -> ReportedFinding:
 
 def fold_repeats(fold: Fold) -> list[Fold]:
     """Return the repeats that may need their own fix. Those that differ only in names are one fold if `fold` is one."""
-    groups: defaultdict[Hashable, list[ReportedFinding]] = defaultdict(list)
-    for repeat in separate_repeats([fold.finding, *fold.others], shows_fixes=True):
-        groups[similarity_key(repeat) if fold.others else id(repeat)].append(repeat)
-    return [Fold(first, tuple(others)) for first, *others in groups.values()]
+    repeats = separate_repeats([fold.finding, *fold.others], shows_fixes=True)
+    return fold_by(repeats, similarity_key if fold.others else id)
 
 
 def one_fix_resolves(finding: ReportedFinding, repeat: ReportedFinding) -> bool:

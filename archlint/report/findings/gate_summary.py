@@ -16,6 +16,7 @@ from archlint.report.findings.folding import (
     Fold,
     affected_sentences,
     changed_values,
+    fold_by,
     lines_of,
     needed_remarks,
     place_of,
@@ -216,13 +217,14 @@ def _fold_documented(findings: Iterable[ReportedFinding], since: Since) -> list[
     """Return the existing risks in their order, with those that only differ in their workload as one fold."""
     # Merging adds remarks that name the repeats, so the findings are compared as they were before it.
     unmerged = {finding.fingerprint: finding for finding in since.documented}
-    groups: dict[Hashable, list[ReportedFinding]] = {}
-    for finding in findings:
+
+    def key_of(finding: ReportedFinding) -> Hashable:
         plain = unmerged[finding.fingerprint]
         # The size of an outage or an overload is what a reviewer confirms.
         key = similarity_key(plain) if plain.lost or plain.exposure else short_form_key(plain)
-        groups.setdefault((key, plain.edits, plain.remarks, bool(plain.inferred_call)), []).append(finding)
-    return [Fold(first, tuple(others)) for first, *others in groups.values()]
+        return key, plain.edits, plain.remarks, bool(plain.inferred_call)
+
+    return fold_by(findings, key_of)
 
 
 def _inferred_call_sentences(finding: ReportedFinding) -> list[str]:

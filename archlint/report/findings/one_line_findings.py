@@ -15,6 +15,7 @@ from archlint.report.findings.folding import (
     MOST_PLACES,
     Fold,
     advice_mark,
+    fold_by,
     lines_of,
     place_of,
     repeats_of_missing_probes,
@@ -98,10 +99,7 @@ def repeat_lines(
 
 def _fold_alike(repeats: Iterable[ReportedFinding]) -> list[Fold]:
     """Return the repeats in their order. Those of one severity whose summaries differ only in names are one fold."""
-    groups: defaultdict[Hashable, list[ReportedFinding]] = defaultdict(list)
-    for repeat in repeats:
-        groups[summary_key(repeat), repeat.severity].append(repeat)
-    return [Fold(first, tuple(others)) for first, *others in groups.values()]
+    return fold_by(repeats, lambda repeat: (summary_key(repeat), repeat.severity))
 
 
 def _repeat_text(fold: Fold, first: ReportedFinding, *, is_ambiguous: bool) -> str:
