@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from functools import cache
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -135,6 +136,7 @@ class Fixer:
         Without a `report` that shows which ignores are unused, each line with an ignore stays.
         """
         spared: set[str] | None = set()
+        risks_before = cache(lambda: _risks(self._check_unfiltered(self.sources)))
 
         def unspared(manifest: Document) -> list[Path]:
             if spared is None:
@@ -145,9 +147,9 @@ class Fixer:
             fixes = list(fixes_of_copies(self.sources, self.request, report, unspared))
             if not fixes or spared is None:
                 return fixes
-            before = self._check_unfiltered(self.sources)
+            before = risks_before()
             after = self._check_unfiltered([with_edits(source, [fix.edit for fix in fixes]) for source in self.sources])
-            affected = {component for component, *_ in _risks(before) ^ _risks(after)}
+            affected = {component for component, *_ in before ^ _risks(after)}
             if not affected:
                 return fixes
             # If sparing a finding's own component didn't help, the value is in another one.

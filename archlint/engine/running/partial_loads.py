@@ -290,7 +290,7 @@ def _sources_behind(raised: Raised, component: Component, load: Load) -> _Source
     traits = (*raised.check.traits, *raised.finding.traits)
     candidates = []
     for part in _parts_counted(component, traits):
-        sources = load.sources(component, part)
+        sources = _sources_of(component, part, load)
         total = load.at_least(component) if part == "total" else load.access_at_least(component, part)
         # A declared load or a rate limit replaces what the sources send.
         is_declared = stated(component.spec, "load.peak" if part == "total" else f"load.{part}") is not None
@@ -324,13 +324,13 @@ def _is_one_peak(sources: _Sources, load: Load) -> bool:
         if stated(source.spec, "load.peak") is not None:
             return True
         seen.add(source)
-        sources = _sources_of(source, load)
+        sources = _sources_of(source, "total", load)
     return False
 
 
 @once
-def _sources_of(component: Component, load: Load) -> _Sources:
-    return load.sources(component)
+def _sources_of(component: Component, part: str, load: Load) -> _Sources:
+    return load.sources(component, part)
 
 
 def _in_bytes(component: Component, sources: _Sources) -> _Sources | None:

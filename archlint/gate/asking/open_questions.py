@@ -50,12 +50,12 @@ def _ask(head: HeadFindings) -> dict[tuple[str, str], tuple[str, Question]]:
     """Return the questions that the change raises, each with its edited file, keyed by the fact it asks for."""
     change = head.new_findings.change
     asked: dict[tuple[str, str], tuple[str, Question]] = {}
+    may_need_a_plan = _may_need_a_plan(head.report)
     for written in change.edits.pairs:
         # Unlike `written`, this pair's base already has the facts that the change only documents.
         pair = change.matching.pair(written.name)
         if pair.base is None or pair.head is None:
             continue
-        may_need_a_plan = _may_need_a_plan(head.report)
         edits = production_edits(pair, change, may_need_a_plan=may_need_a_plan)
         if not edits:
             continue
