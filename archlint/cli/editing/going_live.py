@@ -137,7 +137,7 @@ def _declared_from(source: Source) -> FromValue | None:
 
 
 def _changes(before: Source, after: Source) -> Iterator[str]:
-    """Yield each removed and each added line, below the first line of the component that it is in."""
+    """Yield the sentence that says whether the manifest changed, then the changed lines."""
     if before == after:
         yield f"{before.name} is already live"
         return
