@@ -24,7 +24,7 @@ from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Fault
 from archlint.engine.request import Request
 from archlint.manifest.field_paths import key_route, split_route
-from archlint.plugin import ERROR
+from archlint.plugin import ERROR, Severity
 from archlint.queries.bottlenecks import RESOURCES, CapacityLimit
 from archlint.queries.bottlenecks.all_limits import all_limits
 from archlint.queries.bottlenecks.capacity_limit import LimitBuilder
@@ -78,6 +78,14 @@ class LaggingConsumers(Struct, frozen=True):
         return self._is_uneven
 
 
+class OtherLimit(Struct, frozen=True):
+    """An exceeded limit that has no row, with the severity that `check` gives it."""
+
+    text: str
+    severity: Severity
+    is_at_full_scale: bool = False
+
+
 class Headroom(Struct, frozen=True):
     """The limits reached up to a multiple of peak load, lowest first. Set the `missing` fields to find more.
 
@@ -113,7 +121,7 @@ class Headroom(Struct, frozen=True):
     behind: tuple[LaggingConsumers, ...] = ()
     faults: tuple[Fault, ...] = ()
     zone_outages: tuple[ZoneOutage, ...] = ()
-    _at_full_scale: tuple[str, ...] = ()
+    _other_limits: tuple[OtherLimit, ...] = ()
     _autoscaled: tuple[str, ...] = ()
     _near_limit: tuple[tuple[str, float], ...] = ()
     _checked: tuple[str, ...] = ()
@@ -136,12 +144,16 @@ class Headroom(Struct, frozen=True):
     @property
     def exceeded_at_full_scale(self) -> tuple[str, ...]:
         """Return the `other_limits` that callers exceed when they scale out or deploy."""
-        return self._at_full_scale
+        return tuple(limit.text for limit in self._other_limits if limit.is_at_full_scale)
 
     @property
     def exceeded_today(self) -> list[str]:
         """Return the `other_limits` that are exceeded now, without any caller scaling out or deploying."""
-        return [limit for limit in self.other_limits if limit not in self._at_full_scale]
+        return [limit.text for limit in self._other_limits if not limit.is_at_full_scale]
+
+    def other_severities(self, *, at_full_scale: bool) -> list[Severity]:
+        """Return the severities of the `other_limits` that are exceeded today, and optionally at full scale."""
+        return [limit.severity for limit in self._other_limits if at_full_scale or not limit.is_at_full_scale]
 
     def limits_by_component(self, labels: Container[str]) -> dict[str, list[CapacityLimit]]:
         """Return the limits by component label. A topic that isn't in `labels` counts as its broker."""
@@ -176,7 +188,6 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         for limit in limits
         if _concerns_own(limit, analyses)
     ]
-    limits = list(_with_omitted_work(limits, analyses.load))
 
     with_load = [component for component in analyses.load.solution.handled if analyses.load.at_least(component)]
     with_limit = {limit.component for limit in limits}
@@ -187,7 +198,7 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
     without_capacity = [component for component in with_load if component not in with_capacity and _is_sized(component)]
     assumed_rates = dict(_assumed_consumer_rates(without_capacity, analyses.load))
 
-    exceeded_today, at_full_scale = _other_limits(sweep, limits)
+    other_limits = sorted(_other_limits(sweep, limits), key=lambda limit: limit.is_at_full_scale)
     behind = _falling_behind(analyses.load, LARGEST_ZONE if loss else None)
     failed_checks = (f"Check {fault.name} failed, so its limits may be missing" for fault in sweep.faults)
     limited = [component for component in with_capacity if component.label in with_limit]
@@ -206,14 +217,14 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         stopped=tuple(sorted({component for outage in outages for component in outage.stopped})),
         after=loss,
         partly_known=tuple(sorted(partly_known)),
-        other_limits=(*exceeded_today, *at_full_scale),
+        other_limits=tuple(limit.text for limit in other_limits),
         open=tuple(open_limits(opened, to, zone_loss=loss is not None)),
         not_compared=(*failed_checks, *uncounted_loads, *not_compared(opened, to), *assumed_rates.values()),
         assumed_loads=tuple(assumed_loads(opened)),
         behind=tuple(sorted((group for group in behind if group.at <= to), key=lambda group: group.at)),
         faults=sweep.faults,
         zone_outages=outages,
-        _at_full_scale=tuple(at_full_scale),
+        _other_limits=tuple(other_limits),
         _autoscaled=tuple(_counted_at_max_replicas(with_load, limits, analyses)),
         _checked=tuple(component.label for component in with_capacity),
         _near_limit=() if loss else tuple(_near_limit(within_limits, sweep)),
@@ -225,7 +236,7 @@ def fits_declared_load(analyses: Analyses, request: Request, multiple: float, lo
     sweep = Sweep(analyses, request, RESOURCES, multiple, is_declared=True)
     moved = moved_loads(sweep) if loss else ()
     limits = all_limits(sweep, LimitBuilder(sweep.today), zone_loss=loss is not None, moved=moved)
-    return not any(limit.is_below(multiple) and _concerns_own(limit, sweep.today) for limit in limits)
+    return not any(limit.fails_at(multiple) and _concerns_own(limit, sweep.today) for limit in limits)
 
 
 def _has_capacity(component: Component, load: Load) -> bool:
@@ -286,36 +297,21 @@ def _usage(component: Component, analyses: Analyses) -> float:
     return 0.0 if use is None else use.total_share
 
 
-def _with_omitted_work(limits: Iterable[CapacityLimit], load: Load) -> Iterator[CapacityLimit]:
-    """Yield the limits. If a service's rows each count only part of its work, its first row gets a note."""
-    notes = {}
-    for service in (service for system in load.systems.values() for service in system.services.values()):
-        name = service.label
-        if service.consumes and not load.only_consumes(service):
-            notes[name] = f"Rows of '{name}' count either its requests or its messages, but both share its replicas"
-        elif len(service.consumes) > 1:
-            notes[name] = f"Each consumer row of '{name}' counts only one topic, but all share its replicas"
-    for limit in limits:
-        is_partial = limit.resource in ("capacity", "consumers", "slots")
-        yield limit.with_note(notes.pop(limit.component, "")) if is_partial else limit
-
-
-def _other_limits(sweep: Sweep, limits: Iterable[CapacityLimit]) -> tuple[list[str], list[str]]:
-    """Return texts for exceeded limits that the table doesn't show, as (exceeded today, exceeded at full scale)."""
+def _other_limits(sweep: Sweep, limits: Iterable[CapacityLimit]) -> Iterator[OtherLimit]:
+    """Yield the exceeded limits that the table doesn't show."""
     connections = {limit.component: limit for limit in limits if limit.resource == "connections"}
-    today, at_full_scale = [], []
     for raised in (*sweep.other_limits, *pools_over_limit(sweep), *measured_lags(sweep)):
         text = f"{raised.finding.summary} ({raised.check.code})"
+        severity = raised.finding.severity or raised.check.severity
         server = server_out_of_connections(raised, sweep.today)
         connection_row = None if server is None else connections.get(server.label)
         table_shows_it_exceeded = connection_row is not None and connection_row.at < 1
         if table_shows_it_exceeded:
             continue
         if server is not None and (when := when_pools_overflow(server, sweep.today)):
-            at_full_scale.append(f"{when}, {text}")
+            yield OtherLimit(f"{when}, {text}", severity, is_at_full_scale=True)
         elif connection_row is None:
-            today.append(text)
-    return today, at_full_scale
+            yield OtherLimit(text, severity)
 
 
 def _concerns_own(limit: CapacityLimit, analyses: Analyses) -> bool:

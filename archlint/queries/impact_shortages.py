@@ -7,7 +7,7 @@ from msgspec.structs import replace
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.cascade import Cascade
 from archlint.analysis.cascades.loss import Loss
-from archlint.analysis.cascades.transitions import shortages_in
+from archlint.analysis.cascades.transitions import down_at_low_load, shortages_in
 from archlint.analysis.usage.model import Usage, resource_title
 from archlint.plugin import show
 from archlint.system.elements import NONE, Component, Element, given, stated
@@ -16,7 +16,10 @@ from archlint.system.elements import NONE, Component, Element, given, stated
 def shortages(analyses: Analyses, end: Cascade) -> dict[Element, str]:
     """Return in words the worst shortage of each element after a cascade."""
     short = (usage for _, usage in shortages_in(analyses.outages, end, analyses.latencies))
-    texts: dict[Element, str] = {}
+    texts: dict[Element, str] = {
+        service: f"'{service.label}' may lose its only replica at low load (`replicas.min`)"
+        for service in down_at_low_load(analyses.outages, end)
+    }
     for usage in sorted(short, key=lambda usage: usage.used):  # an element's fullest resource overwrites the others
         for element in usage.consumes or (usage.element,):
             texts[element] = _usage_text(usage, end.loss)
@@ -36,9 +39,10 @@ def _usage_text(usage: Usage, loss: Loss) -> str:
     name = component.label
     peak = show(usage.used_at_peak, "fraction")
     sustained = show(usage.used, "fraction")
-    resource = "capacity" if usage.resource == "consumers" else resource_title(usage.resource)
-    text = f"'{name}' needs {peak} of its {resource} at peak"
+    resource = "capacity" if usage.resource in ("consumers", "rate") else resource_title(usage.resource)
+    text = f"'{name}' needs {peak} of its {resource} {usage.when}"
     if usage.is_uneven:
         text = f"the busiest '{name}' consumer needs {peak} of its capacity at peak"
-    text += scaling_text(component, replace(loss, unscaled=False))  # usage is computed at full scale
+    # Without `growth`, the usage is computed at full scale.
+    text += scaling_text(component, replace(loss, unscaled=usage.growth is not None))
     return text if sustained == peak else f"{text} ({sustained} sustained)"

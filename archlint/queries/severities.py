@@ -81,19 +81,25 @@ def _is_at_risk(flow: FlowSloResult) -> bool:
 
 
 def headroom_severity(
-    headroom: Headroom, needed: float = 1.0, fits_declared_load: Callable[[], bool] = lambda: True
+    headroom: Headroom, needed: float | None = None, fits_declared_load: Callable[[], bool] = lambda: True
 ) -> Severity | None:
-    """Return an error if `needed` times the load does not fit, a warning if a limit is near, else at most an info.
+    """Return an error if a load up to the peak does not fit, a warning if a limit is near, else at most an info.
 
-    `fits_declared_load` is only asked if each limit that is too low includes an assumed load.
+    With `needed`, that multiple of the peak must fit too, but not full scale. `fits_declared_load` is only asked if
+    each limit that is too low includes an assumed load.
     """
     max_load_multiple = min((limit.at for limit in headroom.limits), default=float("inf"))
-    too_low = [limit for limit in headroom.limits if limit.is_below(needed)]
+    too_low = [limit for limit in headroom.limits if limit.fails_at(needed or 1.0)]
+    severities = headroom.other_severities(at_full_scale=needed is None)
     assumed = [*(limit.estimated for limit in too_low), *(outage.estimated for outage in headroom.zone_outages)]
     if assumed:
-        return _outage_severity(is_assumed=all(assumed) and (not too_low or fits_declared_load()))
+        severities.append(_outage_severity(is_assumed=all(assumed) and (not too_low or fits_declared_load())))
     is_near_limit = max_load_multiple * BUSY < 1  # today's utilisation is above `BUSY`
-    return _worst(warning=is_near_limit, info=bool(headroom.limits))
+    return _worst(
+        error=ERROR in severities,
+        warning=is_near_limit or WARNING in severities,
+        info=bool(headroom.limits or severities),
+    )
 
 
 def cost_severity(cost: Cost) -> Severity | None:

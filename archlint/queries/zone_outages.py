@@ -12,16 +12,20 @@ from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.losses import domains_in_use
 from archlint.analysis.cascades.cascade import Cascade, Loss
 from archlint.analysis.cascades.paths import SLIGHT
+from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.operations.outage_timeline import timeline
 from archlint.analysis.unhandled_messages import unhandled_by_consume
+from archlint.analysis.usage.below_peak import loses_only_replica
+from archlint.analysis.usage.survivors import Outage
 from archlint.common.phrases import listed_names
 from archlint.queries.impact_flows import FAILING, AffectedFlow, flow_states
 from archlint.queries.impact_timeline import causes
+from archlint.queries.ranking import entries
 from archlint.system.elements import Component, Job, Service, Topic, stated
 
 
 class ZoneOutage(Struct, frozen=True):
-    """A zone whose loss stops requests or background work until someone intervenes.
+    """A zone whose loss stops requests or background work until someone intervenes, or takes a service's only replica.
 
     `effect` says what stops, such as "takes down 'buy', because 'db' is down". `estimated` means that this only happens
     with an assumed load.
@@ -51,6 +55,19 @@ def zone_outages(analyses: Analyses) -> Iterator[ZoneOutage]:
     for zone in sorted((domain for domain in domains if domain.kind == "zone"), key=lambda zone: zone.name):
         if outage := _outage_without(zone, assumed):
             yield replace(outage, estimated=assumed is not declared and _outage_without(zone, declared) is None)
+        elif outage := _outage_at_low_load(zone, analyses):
+            yield outage
+
+
+def _outage_at_low_load(zone: Domain, analyses: Analyses) -> ZoneOutage | None:
+    """Return the outage of the services that requests need, if they have scaled in to one replica in this zone."""
+    losses = analyses.outages.losses
+    loss = Outage({zone}, losses.topologies)
+    needed = losses.graph.needed_by(start_of(entry)[0] for entry in entries(analyses))
+    names = [part.label for part in needed if isinstance(part, Service) and loses_only_replica(part, loss)]
+    if not names:
+        return None
+    return ZoneOutage(zone.name, f"may take the only replica of {listed_names(names, most=3)} at low load")
 
 
 def _outage_without(zone: Domain, analyses: Analyses) -> ZoneOutage | None:

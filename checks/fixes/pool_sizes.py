@@ -40,6 +40,7 @@ from archlint.plugin import (
 from archlint.system.elements import NONE, present
 from archlint.system.naming import name_element
 lazy from archlint.analysis.load.connections.poolers import keeps_sessions
+lazy from archlint.analysis.usage.shared_replicas import work_of
 
 MAX_NAMED = 4
 """The most pools that a message lists."""
@@ -225,5 +226,7 @@ def _fewer_replicas(pool: Pool, room: int, load: Load) -> int | None:
     max_replicas = too_many - 1
     rate = rate_of_one(service)
     busy = load.at_least(service) / rate.value if isinstance(rate, Known) and rate.value else 0.0
+    if service.consumes:
+        busy = max(busy, sum(work.sustained for work in work_of(service, load)))
     needed = max(stated(service.spec, "replicas.min") or 1, busy / HEADROOM)
     return max_replicas if max_replicas >= needed else None

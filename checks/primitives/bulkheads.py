@@ -12,7 +12,9 @@ from archlint.analysis.load.overload.breakers import can_trip
 from archlint.analysis.load.overload.mitigations import limits_calls
 from archlint.analysis.load.overload.waiting import requests_making
 from archlint.analysis.timing.slow_targets import time_waited
+from archlint.analysis.usage.resources import up_to_peak
 from archlint.checks.findings.counts import show_all
+from archlint.common.phrases import upper_first
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -201,7 +203,9 @@ def bulkhead_below_normal_load(call: Call, analyses: Analyses) -> Iterator[Findi
     if not count:
         raise NotApplicable
     max_concurrent = need(call, "bulkhead.max_concurrent")
-    needed = rate / count * hold_time
+    usage = up_to_peak(call, rate * hold_time, max_concurrent, count, analyses.load)
+    rate_of_one = rate * usage.multiple / usage.running
+    needed = rate_of_one * hold_time
     if not exceeds(needed, max_concurrent):
         return
     enough = math.ceil(needed)
@@ -211,14 +215,14 @@ def bulkhead_below_normal_load(call: Call, analyses: Analyses) -> Iterator[Findi
         field="bulkhead.max_concurrent",
         severity=severity,
         message=(
-            f"At peak, each '{call.caller.label}' instance needs {show(round(needed, 1), 'calls')} in flight to "
-            f"{name_targets(call)} ({show(rate / count, '/s')} x {show(hold_time, 's')}). "
+            f"{upper_first(usage.when)}, each '{call.caller.label}' instance needs {show(round(needed, 1), 'calls')} "
+            f"in flight to {name_targets(call)} ({show(rate_of_one, '/s')} x {show(hold_time, 's')}). "
             f"Its bulkhead allows only {show(max_concurrent)}, so calls are rejected even when the target is healthy"
         ),
         summary=f"bulkhead for {name_targets(call)} rejects normal load",
         exposure=needed / max_concurrent if max_concurrent else None,
         evidence=(
-            Evidence("calls of one instance", rate / count, "/s"),
+            Evidence("calls of one instance", rate_of_one, "/s"),
             Evidence("latency", hold_time, "s"),
             Evidence("calls in flight", needed),
             Evidence("calls allowed", max_concurrent),

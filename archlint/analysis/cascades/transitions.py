@@ -19,6 +19,7 @@ from archlint.analysis.usage.resources import Shortage, before_and_after, usages
 from archlint.analysis.values import Known
 from archlint.system.elements import Caller, Component, Dependency, Service, stated
 lazy from archlint.analysis.timing.latency import Latencies
+lazy from archlint.analysis.usage.below_peak import loses_only_replica
 
 
 def failing_over(figures: OutageModel, end: Cascade) -> Iterator[Component]:
@@ -91,13 +92,24 @@ def shortages_in(model: OutageModel, end: Cascade, latencies: Latencies) -> Iter
         usual = load.at_least(service)
         load_growth = 1.0 + end.added.get(service, 0.0) / usual if usual else 1.0
         for usage in usages(service, load, latencies):
-            if usage.resource == "rate":
-                continue  # the cascade itself reports too many requests, as an overload
             healthy, after = before_and_after(usage, load, scenario)
+            if usage.resource == "rate" and after.multiple == 1:
+                continue  # the cascade itself reports too many requests at peak, as an overload
             if not after.consumes:  # a consumer's demand comes from its topic, not from requests
                 after = replace(after, peak=after.peak * load_growth)
             if after.serving and exceeds(after.used, max(1.0, healthy.used)):
                 yield Shortage(healthy, after)
+
+
+def down_at_low_load(model: OutageModel, end: Cascade) -> Iterator[Service]:
+    """Yield the services that survive the loss with more replicas, but may have scaled in to a single one."""
+    scenario = scenario_of(model, end.loss)
+    # A single replica counts for none of its zones, so `strained` doesn't list these services.
+    candidates = model.losses.components if end.loss.domains else dict(end.loss.instances)
+    autoscaled = (part for part in candidates if isinstance(part, Service) and stated(part.spec, "replicas.max"))
+    for service in autoscaled:
+        if loses_only_replica(service, scenario) and not end.answers.is_down(service):
+            yield service
 
 
 def fullest_after(model: OutageModel, loss: Loss) -> tuple[float, Component] | None:

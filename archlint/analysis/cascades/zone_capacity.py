@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from archlint.analysis.formulas.thresholds import fewest
 from archlint.analysis.load.instances import greatest
@@ -13,18 +14,27 @@ from archlint.system.elements import Service, stated
 
 
 class ZoneLoss(Struct, frozen=True):
-    """The loss of a service's fullest zone: `lost` of the `count` replicas at peak fail. Rates are per second."""
+    """The loss of a service's fullest zone: `lost` of the `count` replicas fail. Rates are per second.
+
+    The `offered` load is this `multiple` of the peak.
+    """
 
     service: Service
     offered: float
     rate_of_one: float
     count: int
     lost: int
+    multiple: float = 1.0
 
     @classmethod
     def of(cls, service: Service, offered: float, rate_of_one: float, count: int) -> ZoneLoss:
         """Return the loss of the fullest zone of a service that runs `count` replicas."""
         return cls(service, offered, rate_of_one, count, count - survivors(service, count, LARGEST_ZONE))
+
+    @classmethod
+    def of_usage(cls, service: Service, healthy: Usage) -> ZoneLoss:
+        """Return the loss of the fullest zone at the load and replica count of a usage of the service's rate."""
+        return replace(cls.of(service, healthy.demand, healthy.each, healthy.running), multiple=healthy.multiple)
 
     @property
     def left(self) -> int:
@@ -76,6 +86,7 @@ class ZoneLoss(Struct, frozen=True):
             each=self.rate_of_one,
             serving=replicas,
             running=self.count,
+            multiple=self.multiple,
         )
 
     @property

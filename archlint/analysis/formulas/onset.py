@@ -14,9 +14,6 @@ type Use = Callable[[float], float]
 WIDTH = 1e-4
 """The relative error of a search where the use jumps. On a straight piece the search is exact."""
 
-BRIEF = 0.01
-"""An overload, or a pause in one, does not count if it ends before the load has grown by this share."""
-
 _STEP_MARGIN = 1e-7
 """The relative offset that keeps a sample off a step, where the use jumps."""
 
@@ -27,53 +24,23 @@ def is_over(use: float) -> bool:
 
 
 def onset(use: Use, low: float, high: float, steps: Sequence[float] = ()) -> float | None:
-    """Return the multiple of the load at which today's overload starts, or else the next overload.
+    """Return the lowest load multiple at which the resource is overloaded, even if it fits again at a higher one.
 
-    Return 0 if the overload starts below `low`, and None if there is none up to `high`. The use may fall only at
-    `steps`, the sorted multiples at which the limit rises.
+    Return 0 if it is overloaded at `low`, and None if it isn't up to `high`. The use may fall only at `steps`, the
+    multiples at which the limit rises.
     """
-    # Exactly at the limit, it only counts as overloaded if a slightly lower load is at the limit too.
-    is_overloaded_today = exceeds(use(1.0), 1.0) or (is_over(use(1.0)) and is_over(use(1 - WIDTH)))
-    if is_overloaded_today:
-        steps_below = [step for step in reversed(steps) if low < step < 1 - _STEP_MARGIN]
-        return _start_of_current_overload(use, [1.0, *steps_below, low])
-    steps_above = [step for step in steps if 1 < step < high]
-    return _start_of_next_overload(use, [1.0, *steps_above, high])
-
-
-def _start_of_current_overload(use: Use, ends: Sequence[float]) -> float:
-    """Return the load multiple at which today's overload starts, or 0 if it is overloaded throughout.
-
-    `ends` descend from 1 (today's load), and split the load where capacity is added. Between two of them, the use never
-    falls as the load grows.
-    """
-    for top, bottom in pairwise(ends):
-        below_top = top if top == 1 else top * (1 - _STEP_MARGIN)
-        above_bottom = bottom * (1 + _STEP_MARGIN)
-        if is_over(use(below_top)) and is_over(use(above_bottom)):
-            continue
-        start = crossing(use, above_bottom, below_top) if is_over(use(below_top)) else top
-        # A brief pause doesn't end the overload.
-        shortly_before = start * (1 - BRIEF) * (1 - WIDTH)
-        if shortly_before > above_bottom or not is_over(use(shortly_before)):
-            return start
-    return 0.0
-
-
-def _start_of_next_overload(use: Use, ends: Sequence[float]) -> float | None:
-    """Return the load multiple at which the next lasting overload starts, or None.
-
-    `ends` ascend from 1, and split the load where capacity is added. Between two of them, the use never falls.
-    """
+    # Today's load is an end too, so that the search never contradicts what is known about today.
+    ends = sorted({low, 1.0, high, *(step for step in steps if low < step < high)})
     for bottom, top in pairwise(ends):
         above_bottom = bottom * (1 + _STEP_MARGIN)
         below_top = top * (1 - _STEP_MARGIN)
-        if above_bottom < below_top and is_over(use(below_top)):
-            start = bottom if is_over(use(above_bottom)) else crossing(use, above_bottom, below_top)
-            # Ignore an overload that the next step ends almost at once.
-            shortly_after = start * (1 + BRIEF) * (1 + WIDTH)
-            if shortly_after < below_top or is_over(use(shortly_after)):
-                return start
+        if top == 1 and exceeds(use(1.0), 1.0):
+            below_top = top
+        if above_bottom >= below_top or not is_over(use(below_top)):
+            continue
+        if not is_over(use(above_bottom)):
+            return crossing(use, above_bottom, below_top)
+        return 0.0 if bottom == low else bottom
     return None
 
 

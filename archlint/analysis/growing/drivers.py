@@ -8,7 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.analysis.limits.ceilings import Use, use_of
 from archlint.analysis.limits.kept_data import Kept, kept_by
-from archlint.analysis.load.instances import rate_of_one, scale
+from archlint.analysis.load.instances import Scale, rate_of_one, scale
 from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.technology import receivers
 from archlint.analysis.usage.resources import held_by_requests, share_used
@@ -83,12 +83,18 @@ def replica_steps(component: Component | None, growing: GrowingAnalyses) -> list
     target_rate = rate.value * (size.value.target or 0.0)
     requests = growing.at_peak.handled(component).part("total")
     steps = [requests.known_above]
-    count = size.value.least
-    while target_rate and count < size.value.most:
+    for count in scaling_counts(size.value) if target_rate else ():
         multiple = requests.line.passes(count * target_rate)
         if not multiple < growing.top:
             break
         steps.append(multiple)
+    return sorted(multiple for multiple in steps if 0 < multiple < growing.top)
+
+
+def scaling_counts(size: Scale) -> Iterator[int]:
+    """Yield the replica counts from which autoscaling can add another."""
+    count = size.least
+    while count < size.most:
+        yield count
         # Skip ahead geometrically, so that a large fleet has few steps.
         count = max(count + 1, int(count * APART))
-    return sorted(multiple for multiple in steps if 0 < multiple < growing.top)

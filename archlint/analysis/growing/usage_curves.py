@@ -5,16 +5,17 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
+from itertools import takewhile
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from archlint.analysis.formulas.onset import Use
 from archlint.analysis.formulas.thresholds import exceeds, quotient
-from archlint.analysis.growing.drivers import replica_steps
+from archlint.analysis.growing.drivers import replica_steps, scaling_counts
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.analysis.usage.model import Growth, Usage
-from archlint.analysis.usage.resources import after_loss, at_multiple, usages
+from archlint.analysis.usage.resources import after_loss, usages
 from archlint.analysis.usage.survivors import LARGEST_ZONE, Scenario, survivors
 from archlint.system.elements import Component
 
@@ -75,6 +76,9 @@ def _usage_curve(
     steps: Sequence[float],
 ) -> UsageCurve:
     """Return one resource's curve after the loss. `steps` are the load multiples at which replicas start."""
+    if today.resource == "replicas":  # messages add replicas too, so it has its own steps
+        own_steps = () if today.growth is None else _steps_of(today.growth, growing.top)
+        return UsageCurve(usage_at(1.0, loss), loss, usage_at, partial(_utilisation_at, usage_at, loss), own_steps)
     healthy_at_both_ends = (usage_at(multiple, None) for multiple in (LEAST, growing.top))
     if today.growth and all(_is_proportional_to_requests(today, usage) for usage in healthy_at_both_ends):
         use = _utilisation_by_requests(today, today.growth, growing, loss)  # the same result, but faster
@@ -83,10 +87,16 @@ def _usage_curve(
     return UsageCurve(today=usage_at(1.0, loss), loss=loss, at=usage_at, use=use, steps=() if today.consumes else steps)
 
 
+def _steps_of(growth: Growth, top: float) -> list[float]:
+    """Return the multiples below `top` at which a replica starts, if all the work grows in proportion."""
+    multiples = map(growth.top_of, scaling_counts(growth.size))
+    return [multiple for multiple in takewhile(lambda multiple: multiple < top, multiples) if multiple]
+
+
 def _is_reduced_by_zone_loss(usage: Usage, growing: GrowingAnalyses) -> bool:
     """Return whether, at full scale, losing a zone takes some of the resource's instances or capacity, but not all."""
     # A huge multiple takes autoscaling to its maximum.
-    at_full_scale = at_multiple(usage, 1e9)
+    at_full_scale = usage.at_multiple(1e9)
     after = after_loss(at_full_scale, growing.today.load, LARGEST_ZONE)
     loses_some_instances = 0 < after.serving < at_full_scale.serving
     if loses_some_instances:
@@ -95,8 +105,9 @@ def _is_reduced_by_zone_loss(usage: Usage, growing: GrowingAnalyses) -> bool:
 
 
 def _has_steps(usage: Usage) -> bool:
-    """Return whether the resource is a consumer group or grows with autoscaling. LAW130 covers the request rate."""
-    return (usage.growth is not None and usage.resource != "rate") or bool(usage.consumes)
+    """Return whether messages use the resource, or it grows with autoscaling. LAW130 covers the request rate."""
+    handles_messages = bool(usage.consumes) or usage.resource == "replicas"
+    return handles_messages or (usage.growth is not None and usage.resource != "rate")
 
 
 def _utilisation_at(usage_at: Callable[[float, Scenario], Usage], loss: Scenario, multiple: float) -> float:

@@ -19,22 +19,23 @@ from archlint.analysis.technology import server_of
 from archlint.analysis.values import Known
 from archlint.system.elements import Call, Component, Service
 lazy from archlint.analysis.limits.comparison import Measures
+lazy from archlint.analysis.usage.shared_replicas import scaled_for_messages
 
 
 class Caller(Struct, frozen=True):
     """A caller's pool of `size` connections in each of `least` to `most` replicas.
 
-    Autoscaling adds a replica when each gets `each` requests a second. Beyond `most`, people must add one when each
-    gets `full`. Without `load` or `each`, the number of replicas counts as `least`.
+    `requests` and `messages` are the replicas that this work keeps fully busy at peak. Autoscaling adds a replica when
+    their utilisation reaches `target`. Without any known work, the number of replicas counts as `least`.
     """
 
     call: Call
     size: int
     least: int
-    load: float = 0.0
-    each: float = 0.0
     most: int = 0
-    full: float = 0.0
+    requests: float = 0.0
+    messages: float = 0.0
+    target: float = 1.0
 
     @property
     def held(self) -> int:
@@ -43,13 +44,9 @@ class Caller(Struct, frozen=True):
 
     def replicas(self, multiple: float) -> int:
         """Return the number of replicas at this multiple of today's load."""
-        scale_up_rate = self.each
-        if not scale_up_rate:
-            return self.least
-        saturation_rate = self.full or scale_up_rate
-        autoscaled = math.ceil(self.load * multiple / scale_up_rate - 1e-9)
-        # Beyond the autoscaler's maximum, people add replicas once the existing ones are saturated.
-        needed = math.ceil(self.load * multiple / saturation_rate - 1e-9)
+        autoscaled = math.ceil((self.requests + self.messages) * multiple / self.target - 1e-9)
+        # Beyond the autoscaler's maximum, people add replicas once requests saturate the existing ones.
+        needed = math.ceil(self.requests * multiple - 1e-9)
         return max(self.least, min(autoscaled, self.most), needed)
 
 
@@ -185,19 +182,12 @@ def _callers_with_pools(store: Component, load: Load) -> Iterator[Caller]:
 def _scaling_caller(call: Call, service: Service, size: int, load: Load) -> Iterator[Caller]:
     """Yield the service's pool as a Caller whose replicas follow the load; nothing if their number is unknown."""
     count = scale(service)
-    rate = rate_of_one(service)
     if not isinstance(count, Known):
         return
-    if not isinstance(rate, Known) or load.only_consumes(service):
-        yield Caller(call, size, least=count.value.least, most=count.value.most)
-    else:
-        scale_up_rate = rate.value * (count.value.target or 1.0)
-        yield Caller(
-            call,
-            size,
-            least=count.value.least,
-            load=load.at_least(service),
-            each=scale_up_rate,
-            most=count.value.most,
-            full=rate.value,
-        )
+    rate = rate_of_one(service)
+    requests = 0.0
+    if isinstance(rate, Known) and rate.value and not load.only_consumes(service):
+        requests = load.at_least(service) / rate.value
+    messages = scaled_for_messages(service, load) if service.consumes and not count.value.is_fixed else 0.0
+    target = count.value.target or 1.0
+    yield Caller(call, size, count.value.least, count.value.most, requests, messages, target)

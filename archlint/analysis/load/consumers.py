@@ -314,7 +314,7 @@ class WorkAtOnce(NamedTuple):
 def work_at_once(consume: Consume) -> WorkAtOnce | None:
     """Return the concurrency that a consumer's threads or the topic's ordering allow, or None if unbounded."""
     service = consume.consumer
-    processing_time = _time_of_message(consume) or 0.0
+    processing_time = time_of_message(consume) or 0.0
     # With other work, the calls of the service may not be those of this message.
     is_only_work = _is_worker(service) and len(service.consumes) == 1
     call_time = _time_of_calls(consume) if is_only_work else 0.0
@@ -329,7 +329,7 @@ def work_at_once(consume: Consume) -> WorkAtOnce | None:
     return WorkAtOnce(concurrency * batch, time, in_calls=time > processing_time)
 
 
-def _time_of_message(consume: Consume) -> float | None:
+def time_of_message(consume: Consume) -> float | None:
     """Return the declared seconds per message. A worker with no other work falls back to its service time."""
     service = consume.consumer
     time: float | None = stated(consume.spec, "processing.mean") or stated(consume.spec, "processing.p50")
@@ -346,7 +346,7 @@ def pace_of_key(consume: Consume) -> Pace | None:
     """
     if not _handles_in_order(consume):
         return None
-    time = _time_of_message(consume)
+    time = time_of_message(consume)
     if not time and _is_worker(consume.consumer):
         time = _time_of_calls(consume)
     in_batches = may_batch(consume)
@@ -366,7 +366,7 @@ def pace_of_key(consume: Consume) -> Pace | None:
 def lacks_time_of_key(consume: Consume) -> bool:
     """Return whether a multithreaded consumer of an ordered topic lacks the processing time for a per-key rate."""
     has_threads = (stated(consume.consumer.spec, "capacity.concurrency") or 1) > 1
-    return has_threads and _handles_in_order(consume) and not (_time_of_message(consume) or _time_of_calls(consume))
+    return has_threads and _handles_in_order(consume) and not (time_of_message(consume) or _time_of_calls(consume))
 
 
 def _stated_pace(consume: Consume) -> Pace | None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Sequence
 
 from msgspec import Struct
@@ -24,6 +25,10 @@ class Growth(Struct, frozen=True):
         """Return the replicas that autoscaling runs at this multiple of the requests, or else their maximum."""
         return self.size.at(self.requests * multiple, self.rate) or self.size.most
 
+    def top_of(self, count: int) -> float:
+        """Return the highest multiple of the requests at which autoscaling runs no more than `count` replicas."""
+        return quotient(count * self.rate * (self.size.target or 1.0), self.requests)
+
 
 class Basis(Struct, frozen=True):
     """How well a limit is known. Unless it `proves_room`, it can show an overload, but not that a load fits.
@@ -44,7 +49,8 @@ class Usage(Struct, frozen=True):
 
     `running` is the component's instances before any loss, or 0 if their number doesn't matter. `taken` is the share
     that other work uses. `sustained` is the demand that consumers must keep up with, while the queue absorbs the rest.
-    `imbalance` is the load of the busiest instance as a multiple of the mean.
+    `imbalance` is the load of the busiest instance as a multiple of the mean. `multiple` is the load that all these
+    values are for, as a multiple of the declared peak.
     """
 
     element: Element
@@ -60,6 +66,26 @@ class Usage(Struct, frozen=True):
     sustained: float | None = None
     imbalance: float = 1.0
     basis: Basis = EXACT
+    multiple: float = 1.0
+
+    def at_multiple(self, multiple: float) -> Usage:
+        """Return a healthy usage if all its load grows by this multiple, with the replicas that then run."""
+        usage = self
+        if self.growth is not None:
+            running = self.growth.count(self.multiple * multiple)
+            usage = replace(self, running=running, serving=running)
+        return replace(
+            usage,
+            peak=self.peak * multiple,
+            sustained=None if self.sustained is None else self.sustained * multiple,
+            taken=self.taken * multiple,
+            multiple=self.multiple * multiple,
+        )
+
+    @property
+    def when(self) -> str:
+        """Return "at peak", or a phrase such as "at 67% of peak load"."""
+        return "at peak" if self.multiple == 1 else f"at {math.floor(100 * self.multiple + 1e-6)}% of peak load"
 
     @property
     def demand(self) -> float:

@@ -31,7 +31,9 @@ from archlint.manifest.absent import present
 from archlint.system.elements import Call, Component, Consume, Network, Service, given, stated
 lazy from archlint.analysis.load.connections.poolers import server_pools
 lazy from archlint.analysis.timing.latency import Latencies
+lazy from archlint.analysis.usage.below_peak import at_fullest, at_highest_overload
 lazy from archlint.analysis.usage.connections import client_usage
+lazy from archlint.analysis.usage.shared_replicas import shared_usage
 
 
 class Shortage(NamedTuple):
@@ -53,13 +55,14 @@ def usages(component: Component, load: Load, latencies: Latencies, new_connectio
     ]
     max_instances = greatest(component)
     if isinstance(max_instances, Known) and max_instances.value:
-        growth = _growth(component, load) if isinstance(component, Service) else None
+        growth = growth_of(component, load) if isinstance(component, Service) else None
         running = max_instances.value if growth is None else growth.count(1.0)
         if getattr(component.spec, "capacity", None) is not None:
             candidates = [*_throughput_usage(component, load, running, growth), *candidates]
         if isinstance(component, Service):
             # Each helper fills in its own resource, field, demand and limit.
             template = Usage(component, "", "", "", 0.0, 0.0, serving=running, running=running, growth=growth)
+            candidates.append(shared_usage(component, load) if has_mixed_work(component, load) else None)
             candidates += _concurrency_usage(template, component, load, latencies)
             candidates += _memory_usage(template, component, load)
             candidates += (
@@ -68,6 +71,11 @@ def usages(component: Component, load: Load, latencies: Latencies, new_connectio
         elif isinstance(component, Network) and is_pooler(component):
             candidates += _pooler_usages(component, load, running)
     return [usage for usage in candidates if usage is not None and usage.demand]
+
+
+def has_mixed_work(service: Service, load: Load) -> bool:
+    """Return whether the service consumes several topics, or consumes one and also serves requests."""
+    return len(service.consumes) > 1 or (bool(service.consumes) and not load.only_consumes(service))
 
 
 def after_loss(usage: Usage, load: Load, loss: Scenario) -> Usage:
@@ -79,15 +87,6 @@ def after_loss(usage: Usage, load: Load, loss: Scenario) -> Usage:
     return replace(usage, serving=serving_instances(given(usage.element.component), usage.running, loss))
 
 
-def at_multiple(usage: Usage, multiple: float) -> Usage:
-    """Return a healthy usage if all its load grows by this multiple, with the replicas that autoscaling then runs."""
-    if usage.growth is not None:
-        running = usage.growth.count(multiple)
-        usage = replace(usage, running=running, serving=running)
-    sustained = None if usage.sustained is None else usage.sustained * multiple
-    return replace(usage, peak=usage.peak * multiple, sustained=sustained, taken=usage.taken * multiple)
-
-
 def shortages(healthy: Iterable[Usage], load: Load, loss: Scenario) -> list[Shortage]:
     pairs = (before_and_after(usage, load, loss) for usage in healthy)
     return [Shortage(*pair) for pair in pairs if is_short(*pair)]
@@ -97,12 +96,28 @@ def before_and_after(healthy: Usage, load: Load, loss: Scenario) -> tuple[Usage,
     """Return the usage before and after a loss.
 
     Consumers are compared at their sustained demand. If that still fits, a hot key's consumer is compared at peak.
+    An autoscaled service that fits at peak is compared at any lower load at which it doesn't.
     """
+    if healthy.growth is not None:
+        healthy = at_highest_overload(healthy, loss)
     after = after_loss(healthy, load, loss)
     is_consumer = after.sustained is not None
     if not is_consumer or after.is_overloaded:
         return healthy, after
     return as_hot_partition(healthy, load), as_hot_partition(after, load)
+
+
+def up_to_peak(call: Call, demand: float, each: float, count: int, load: Load) -> Usage:
+    """Return the usage of a call's resource at peak, or at a lower load if it is overloaded and fuller there.
+
+    The caller's `count` instances provide `each` of it. An autoscaled caller's are fullest just before it adds one.
+    """
+    growth = growth_of(call.caller, load) if isinstance(call.caller, Service) else None
+    at_peak = Usage(call, "", "", "", demand, each, serving=count, running=count, growth=growth)
+    if growth is None:
+        return at_peak
+    worst = at_fullest(at_peak, None)
+    return worst if worst.is_overloaded else at_peak
 
 
 def is_short(healthy: Usage, after: Usage) -> bool:
@@ -126,8 +141,9 @@ def share_used(component: Component, load: Load, latencies: Latencies) -> float 
 
 
 def held_by_requests(component: Component, load: Load, latencies: Latencies) -> list[Usage]:
-    """Return the usage of the component's workers, pools and bulkheads."""
-    return [usage for usage in usages(component, load, latencies) if usage.resource in ("bulkhead", "pool", "slots")]
+    """Return the usage of the component's workers, pools and bulkheads, and of replicas that messages use too."""
+    held = ("bulkhead", "pool", "slots", "replicas")
+    return [usage for usage in usages(component, load, latencies) if usage.resource in held and not usage.consumes]
 
 
 def may_lack_spare_instance(component: Component) -> bool:
@@ -169,7 +185,7 @@ def _pooler_usages(pooler: Network, load: Load, nodes: int) -> Iterator[Usage]:
         yield client_usage(pooler, nodes, load, None)
 
 
-def _growth(service: Service, load: Load) -> Growth | None:
+def growth_of(service: Service, load: Load) -> Growth | None:
     """Return how autoscaling follows the service's requests, or None if it does not or a value is unknown."""
     size = scale(service)
     if not isinstance(size, Known) or size.value.is_fixed or size.value.target is None:

@@ -13,6 +13,7 @@ from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
 from archlint.cli.reports import ReportingCommand, put_answer
 from archlint.engine.configuration.keys import FAIL_LEVELS
+lazy from archlint.analysis.formulas.utilisation import BUSY
 lazy from archlint.queries.headroom import fits_declared_load, headroom, with_tried_values
 lazy from archlint.queries.severities import headroom_severity
 lazy from archlint.queries.trials import OverrideTrials
@@ -53,7 +54,8 @@ def _parse_fail_on(text: str) -> str | float:
 @click.option("--after", type=click.Choice(("zone-loss",)), help="Show the headroom after this failure.")
 @format_option("text", "json")
 @gate_options(
-    "error: a limit is exceeded today; warning: peak load is over 70% of a limit; info: any limit is found; "
+    "error: a limit is reached at or below peak load, or `check` reports it as an error; "
+    "warning: peak load is over 70% of a limit; info: any limit is found; "
     "a multiple such as 2x: the headroom is below it.",
     _parse_fail_on,
     "LEVEL",
@@ -69,15 +71,14 @@ def command(context: click.Context, /, to: float, after: str | None, format: str
     request = request_of(context)
     workspace = open_workspace(context, request)
     fail_on = context.params["fail_on"]
-    if isinstance(fail_on, float):  # `--fail-on 2x`: a limit below that load is an error
-        needed_factor = fail_on
-        level = "error"
-    else:
-        needed_factor = 1.0
-        level = fail_on
+    needed = fail_on if isinstance(fail_on, float) else None
+    level = fail_on if needed is None else "error"  # `--fail-on 2x`: a limit below that load is an error
+    needed_factor = needed or 1.0
     show_all = context.get_parameter_source("to") is click.core.ParameterSource.COMMANDLINE
     with progress("computing"):
-        result = headroom(workspace.analyses, request, max(to, needed_factor), after)
+        result = headroom(
+            workspace.analyses, request, max(to, needed_factor, 1 / BUSY if level == "warning" else 1.0), after
+        )
         found_no_limit = result.loaded and result.is_complete and not result.limits
         if found_no_limit and format == "text" and not show_all and fail_on is None:
             # A reader still wants to know the first bottleneck, however far away it is.
@@ -91,5 +92,5 @@ def command(context: click.Context, /, to: float, after: str | None, format: str
         )
     put_answer(context, "headroom", answer, partial(headroom_text, every=show_all))
     fits_declared = partial(fits_declared_load, workspace.analyses, request, needed_factor, after)
-    severity = headroom_severity(answer, needed_factor, fits_declared) if level else None
+    severity = headroom_severity(answer, needed, fits_declared) if level else None
     return answer_exit_code(context, workspace.mistakes, severity, level, faults=answer.faults)

@@ -4,7 +4,7 @@
   fastest-growing system is used.
 - For a resource that already exceeds its limit, a sufficient value is suggested, unless `check` would then report a new
   error.
-- An overload isn't listed if autoscaling resolves it before the load grows by another 1%.
+- A bottleneck is the lowest load that saturates a resource, even if autoscaling makes a higher load fit again.
 - A bottleneck that depends on an assumed load is `estimated`, and is at most a warning.
 """
 

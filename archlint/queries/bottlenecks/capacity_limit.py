@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.flow_sets import FlowSets
 from archlint.analysis.formulas.onset import WIDTH
+from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.forecasts import Forecast
 from archlint.analysis.limits.growth import Growth, figures_date
 from archlint.analysis.usage.model import resource_title
@@ -76,8 +77,9 @@ class CapacityLimit(Struct, frozen=True):
         """Return the `--set` value that applies `enough`."""
         return f"{self._system}:{self.field}={self.enough}"
 
-    def is_below(self, multiple: float) -> bool:
-        return self.at < multiple * (1 - 1e-6)
+    def fails_at(self, multiple: float) -> bool:
+        """Return whether it is saturated at some load up to today's peak, or below this multiple of it."""
+        return self.is_saturated or self.at < multiple * (1 - 1e-6)
 
     def is_bottleneck_of(self, flow: str) -> bool:
         """Return whether the flow loads the resource, other than through an optional call."""
@@ -112,9 +114,15 @@ class CapacityLimit(Struct, frozen=True):
 
     @property
     def is_saturated(self) -> bool:
-        """Return whether today's peak reaches the limit. Connections that only one more replica would exceed don't."""
+        """Return whether a load up to today's peak reaches the limit."""
+        # Connections that only one more replica would exceed aren't saturated.
         has_free_connections = self.by_replicas and self.used is not None and self.used < 1
         return self.at <= 1 and not has_free_connections
+
+    @property
+    def fits_at_peak_only(self) -> bool:
+        """Return whether a lower load saturates it, although the peak doesn't, because more replicas run then."""
+        return self.is_saturated and self.at < 1 and self.used is not None and not exceeds(self.used, 1.0)
 
     @property
     def is_from_benchmarks(self) -> bool:

@@ -122,7 +122,7 @@ def _pool_limit(store: Component, sweep: Sweep, builder: LimitBuilder) -> Capaci
             sufficient_pool_size = replace(today, caller=_caller_today(at_limit, today)).size_that_fits
         # If other callers scale too, the count only holds at this load, and isn't a safe maximum.
         others = (other for other in at_limit.callers if other is not at_limit.caller)
-        others_scale = any(other.each or other.most > other.least for other in others)
+        others_scale = any(other.requests or other.most > other.least for other in others)
         if at_limit.replicas > 1 and not others_scale:
             replicas = f"{at_limit.replicas} '{call.caller.label}' replicas"
             note = f"'{store.label}' allows {max_connections} connections, enough for {replicas}"

@@ -11,6 +11,7 @@ from archlint.analysis.cascades.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.thresholds import at_least, exceeds
 from archlint.analysis.growing.usage_curves import UsageCurve, usage_curves
 from archlint.analysis.load.consumers import has_no_instances, least_rate_in_group, parallelism, sharing
+from archlint.analysis.usage.below_peak import at_fullest, at_highest_overload
 from archlint.analysis.usage.consumers import consumers_needed, worker_usage
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.survivors import Scenario, survivors
@@ -19,10 +20,18 @@ from archlint.checks.fixes.replica_counts import replica_count_field
 from archlint.engine.running.outcomes import Raised
 from archlint.engine.running.subsumption import place_of
 from archlint.plugin import show
-from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, finite, keep_first
+from archlint.queries.bottlenecks.capacity_limit import (
+    CapacityLimit,
+    LimitBuilder,
+    Resource,
+    finite,
+    format_multiple,
+    keep_first,
+)
 from archlint.queries.bottlenecks.probes import JUST_ABOVE, JUST_BELOW, FindingKey, Multiple, Probe, multiple_of
 from archlint.queries.bottlenecks.sweep import Sweep
-from archlint.system.elements import Component, Consume, Service
+from archlint.system.elements import Component, Consume, Service, given
+lazy from archlint.analysis.usage.shared_replicas import describe_shares
 
 CODES: Mapping[str, str] = {
     "bulkhead": "PRM102",
@@ -31,6 +40,7 @@ CODES: Mapping[str, str] = {
     "pool": "LAW021",
     "ports": "LAW026",
     "rate": "LAW125",
+    "replicas": "LAW133",
     "slots": "LAW020",
 }
 """The check of each resource while all zones are up. The rate of replicas has a curve only without a zone."""
@@ -63,11 +73,11 @@ def limits_of_supplies(
             continue
         if key not in limits or not curve.today.serving:
             shown_curves[key] = curve
-            keep_first(limits, key, _usage_limit(curve, code, row_name, start, builder))
+            keep_first(limits, key, _usage_limit(curve, code, row_name, start, sweep, builder))
         elif not exceeds(start.at, limits[key].at):
             # It is full no later with all zones up, for example before a second replica starts. That sets the limit
             # and its check, while the row still shows the usage after the zone loss.
-            limits[key] = _usage_limit(shown_curves[key], code, row_name, start, builder)
+            limits[key] = _usage_limit(shown_curves[key], code, row_name, start, sweep, builder)
     return limits
 
 
@@ -102,7 +112,7 @@ def _saturation_multiple(curve: UsageCurve, code: str, component: Component, swe
     if is_shortage_after_zone_loss:
         return predicted
     # If several consumers share a worker's replicas, the check reports only one of them, so it can't confirm each.
-    if usage.consumes and worker_usage(component, sweep.today.load):
+    if usage.resource == "replicas" or (usage.consumes and worker_usage(component, sweep.today.load)):
         return predicted
 
     probe = sweep.probe(code, component if curve.loss else usage.element)
@@ -131,7 +141,9 @@ def _first_reported_multiple(curve: UsageCurve, probe: Probe, key: FindingKey, e
     return start if start is not None and probe.confirms(key, start) else None
 
 
-def _usage_limit(curve: UsageCurve, code: str, resource: str, start: Multiple, builder: LimitBuilder) -> CapacityLimit:
+def _usage_limit(
+    curve: UsageCurve, code: str, resource: str, start: Multiple, sweep: Sweep, builder: LimitBuilder
+) -> CapacityLimit:
     """Return the capacity limit of a resource, with today's use and the value that would be enough."""
     usage = curve.today
     if curve.loss and not usage.serving:
@@ -144,11 +156,11 @@ def _usage_limit(curve: UsageCurve, code: str, resource: str, start: Multiple, b
     is_exceeded = start.at < 1
     field, enough, note = _how_to_raise(usage, curve, start)
     limit = builder.build(usage.element, field, resource, start, code)
-    limit = limit.with_note(". ".join(_basis_notes(curve, limit.component)))
+    limit = limit.with_note(". ".join(_basis_notes(curve, start, limit.component, sweep)))
     return replace(
         limit,
         used=finite(used),
-        limit=f"{show(usage.serving)} x {_amount_of_each(usage)}",
+        limit=show(usage.serving) if resource == "replicas" else f"{show(usage.serving)} x {_amount_of_each(usage)}",
         enough=enough if is_exceeded else "",
         note=note if note and is_exceeded else limit.note,
         stops=() if usage.consumes else limit.stops,  # messages queue up, so no flow fails
@@ -165,14 +177,18 @@ def _how_to_raise(usage: Usage, curve: UsageCurve, start: Multiple) -> tuple[str
         field, enough = _more_consumers(usage.element, usage, curve.loss)
         return field, enough, ""
     if isinstance(usage.element, Service) and usage.resource == "rate":
-        overloaded_usage = usage if start.at < 1 else curve.at(start.at * JUST_ABOVE, None)
+        overloaded_usage = at_highest_overload(curve.at(1.0, None), curve.loss) if usage.serving else usage
+        if start.at >= 1:
+            overloaded_usage = curve.at(start.at * JUST_ABOVE, None)
         return _more_replicas(usage.element, overloaded_usage)
-    if usage.consumes:
-        return replica_count_field(usage.consumes[0].consumer), "", ""
+    if usage.consumes or usage.resource == "replicas":
+        return replica_count_field(given(usage.element.component)), "", ""
+    if usage.growth is not None:  # the size must also be enough when fewer replicas run
+        usage = curve.at(at_fullest(curve.at(1.0, None), curve.loss).multiple, curve.loss)
     return usage.field, usage.enough(), ""
 
 
-def _basis_notes(curve: UsageCurve, name: str) -> Iterator[str]:
+def _basis_notes(curve: UsageCurve, start: Multiple, name: str, sweep: Sweep) -> Iterator[str]:
     """Yield which instances a row counts, and what it assumes."""
     usage = curve.today
     if usage.imbalance > NOTABLY_UNEVEN:
@@ -180,6 +196,14 @@ def _basis_notes(curve: UsageCurve, name: str) -> Iterator[str]:
         yield f"As a group, the {show(usage.serving)} '{name}' consumers are {group:.0%} used at peak"
     if usage.basis.assumes:
         yield f"The consumer limit assumes that {usage.basis.assumes}"
+
+    if usage.resource == "replicas":
+        yield f"On the replicas of '{name}', {describe_shares(usage, sweep.today.load)}"
+    if start.by_load and start.at < 1 and not usage.is_overloaded and usage.growth is not None:
+        first = curve.at(start.at * JUST_ABOVE, curve.loss)
+        kept = f" and keeps {show(first.serving)}" if curve.loss else ""
+        runs = f"it runs {show(first.running, 'replicas')}{kept}"
+        yield f"'{name}' fits at peak, but not at {format_multiple(start.at)} peak load, where {runs}"
 
     autoscaling = usage.growth
     if autoscaling is not None and curve.loss and usage.resource == "rate":
@@ -204,7 +228,7 @@ def _amount_of_each(usage: Usage) -> str:
 
 def _more_replicas(service: Service, usage: Usage) -> tuple[str, str, str]:
     """Return (field, sufficient value, note) for surviving a zone loss. The value and the note may be ""."""
-    loss = ZoneLoss.of(service, usage.demand, usage.each, usage.running)
+    loss = ZoneLoss.of_usage(service, usage)
     needed = loss.needed
     autoscaling = usage.growth
     if needed and autoscaling and loss.field == "replicas.max":

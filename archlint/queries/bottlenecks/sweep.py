@@ -15,7 +15,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.onset import BRIEF, Use, is_over
+from archlint.analysis.formulas.onset import Use, is_over
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.growing.drivers import drivers_of, replica_steps, utilisations
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
@@ -45,6 +45,9 @@ from archlint.queries.bottlenecks.probes import (
 from archlint.system.elements import Element, System, stated
 
 T = TypeVar("T")
+
+_WELL_APART = 1.01
+"""The factor between two loads from which the models of a limit differ enough to be told apart."""
 
 _LIMITS = ("LIM001", "LIM002", "LIM170")
 CHECKS_HIDDEN_BY: Mapping[str, tuple[str, ...]] = {
@@ -86,8 +89,8 @@ class Sweep:
         self.end = to * JUST_ABOVE
         if not is_declared:
             self.today.load = with_defaults(self.today.load)
-        # Leave room beyond `to`, to tell whether an overload that starts there lasts or is only brief.
-        highest_multiple = to * (1 + 2 * BRIEF)
+        # Leave room beyond `to`, to test a model of a limit that is reached there.
+        highest_multiple = to * _WELL_APART**2
         self.growing = GrowingAnalyses(self.today, multiplier, highest_multiple)
 
         self._codes = codes
@@ -236,7 +239,7 @@ class Sweep:
             start = multiple_of(model, seen * JUST_ABOVE)
             if start is None or not probe.confirms(key, start):
                 continue
-            is_well_below_seen = start.at * (1 + BRIEF) < seen
+            is_well_below_seen = start.at * _WELL_APART < seen
             if is_reported_today or is_well_below_seen:
                 return crossing(start, model)
             # All models agree near `seen`, so test this one against the check at a higher load.

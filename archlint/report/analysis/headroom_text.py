@@ -154,7 +154,13 @@ def _first_limit_text(headroom: Headroom) -> str:
     resources = listed(list(dict.fromkeys(names)), most=3)
     zone = " if each component loses its largest zone" if headroom.after else ""
     if saturated:
-        return f"Saturated at today's peak load{zone}: {resources}"
+        # An assumed load is no proof, so it doesn't fail `--fail-on error` either.
+        verdict = "May be saturated" if all(limit.estimated for limit in saturated) else "Saturated"
+        fits_peak = [limit.fits_at_peak_only for limit in saturated]
+        when = "below" if all(fits_peak) else "at"
+        if any(fits_peak) and not all(fits_peak):
+            when = "at or below"
+        return f"{verdict} {when} today's peak load{zone}: {resources}"
     label = "First bottleneck" if headroom.is_complete else "First known bottleneck"
     return f"{label}{zone}: {resources}, at {full_at_text(first, below='under ')} peak load"
 
@@ -268,7 +274,7 @@ def limit_notes(limits: Sequence[CapacityLimit]) -> list[str]:
 
 def _is_nonlinear(limit: CapacityLimit) -> bool:
     """Return whether a row's max load isn't the inverse of its usage, and no other note says why."""
-    if limit.used is None or limit.by_replicas or not limit.by_load:
+    if limit.used is None or limit.by_replicas or not limit.by_load or limit.fits_at_peak_only:
         return False
     return not math.isclose(limit.used * limit.at, 1, rel_tol=0.01)
 

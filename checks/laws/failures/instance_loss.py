@@ -16,7 +16,7 @@ from archlint.analysis.usage.resources import Shortage, after_loss, may_lack_spa
 from archlint.analysis.usage.survivors import LARGEST_ZONE, ONE_INSTANCE
 from archlint.checks.findings.nominal_exposure import nominal_evidence
 from archlint.checks.fixes.replica_counts import consumers_for_replicas, edit_instances
-from archlint.fix import manual_step
+from archlint.fix import manual_step, named_edit
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -210,7 +210,7 @@ def _shortage_finding(component: Component, shortage: Shortage, resources: list[
         lost=(instance_label(name),),
         evidence=(
             Evidence("demand", usage.demand, usage.unit),
-            Evidence("instances at peak", healthy.serving),
+            Evidence(f"instances {healthy.when}", healthy.serving),
             Evidence("capacity left", usage.limit, usage.unit),
             *nominal_evidence(usage_for_exposure.if_even.used, usage_for_exposure.used),
         ),
@@ -248,10 +248,12 @@ def _describe_shortage(usage: Usage) -> str:
             f"it can process messages from '{usage.element.name}' at only {left}{busiest}. "
             f"Their {usage.kind_of_demand} rate is {demand}, so the backlog grows"
         )
+    if usage.unit in ("/s", "B/s") and usage.multiple < 1:
+        return f"it can serve only {left} of the {demand} that it gets {usage.when}"
     if usage.unit in ("/s", "B/s"):
         return f"it can serve only {left} of its {demand} {usage.kind_of_demand} load"
     nouns = {"pool": "pool connections", "bulkhead": "bulkhead permits", "slots": "workers", "memory": "of memory"}
-    return f"it has only {left} of the {demand} {nouns.get(usage.resource, usage.resource)} it needs at peak"
+    return f"it has only {left} of the {demand} {nouns.get(usage.resource, usage.resource)} it needs {usage.when}"
 
 
 def _run_more(component: Component, shortage: Shortage, resources: list[Usage], analyses: Analyses) -> Remedy:
@@ -271,6 +273,8 @@ def _run_more(component: Component, shortage: Shortage, resources: list[Usage], 
         usage for usage in resources if usage.serving == worst.serving and usage.each and usage.taken < 1
     ]
     count = _count_with_spare(worst, per_instance_usages)
+    if worst.multiple < 1:
+        return "Raise " + named_edit("replicas.min", count, component, of=component.label)
     if not has_fixed_count:
         return manual_step(f"Run {count} {field} of '{component.label}' at peak")
     return _raise_fixed_count(component, field, count, worst.serving, per_instance_usages, analyses)

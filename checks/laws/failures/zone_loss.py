@@ -12,8 +12,8 @@ from archlint.analysis.evidence import of_control
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, exceeds
 from archlint.analysis.load.instances import measured_rate, placement, possible_zones, scale
 from archlint.analysis.usage.model import Usage
-from archlint.analysis.usage.resources import shortages
-from archlint.analysis.usage.survivors import ONE_INSTANCE, Scenario, ZonesDown
+from archlint.analysis.usage.resources import growth_of, shortages
+from archlint.analysis.usage.survivors import LARGEST_ZONE, ONE_INSTANCE, Scenario, ZonesDown
 from archlint.checks.fixes.replica_counts import edit_instances
 from archlint.plugin import (
     INFO,
@@ -34,6 +34,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.naming import instance_label
+lazy from archlint.analysis.usage.below_peak import at_fullest, at_highest_overload
 
 
 def _is_in_several_zones(service: Service) -> bool:
@@ -59,6 +60,9 @@ def no_capacity_after_zone_loss(service: Service, analyses: Analyses) -> Iterato
     What it finds: a service where (replicas at peak - replicas in the largest zone) x per-replica throughput is below
     peak load. If autoscaling can add enough replicas in the other zones, the finding says how long the shortfall lasts
     (`autoscaling.reaction` + `startup`). A service without `zones` inherits them from the cluster it runs on.
+
+    An autoscaled service is checked at every load up to its peak. With fewer replicas, one zone can hold a larger
+    share: 2 of 6 replicas in three zones, but also 2 of 4.
 
     Like running in a single zone, this is a warning, or info if nothing marks the service as important. LAW020 or
     LAW130 reports a service that can't handle the peak even with all zones up.
@@ -116,16 +120,28 @@ def no_capacity_after_zone_loss(service: Service, analyses: Analyses) -> Iterato
     loss = ZoneLoss.of(service, offered, rate.value, max_count.value)
     if not loss.left:
         raise NotApplicable  # one zone holds all replicas, whatever the list says: LAW121 reports it
-    if loss.is_enough or loss.fails_before:
+    short = [] if loss.fails_before else [case for case in _losses_up_to_peak(loss, analyses) if not case.is_enough]
+    if not short:
         # The zone loss isn't a problem of its own. That rests on bounds, so passing requires the exact values.
         need(service, load, exact_count)
-        return
+    elif harmful := next((case for case in short if not _is_absorbed(case, analyses)), None):
+        yield _zone_loss_finding(harmful, analyses, known=isinstance(load, Known) and isinstance(exact_count, Known))
+
+
+def _losses_up_to_peak(at_peak: ZoneLoss, analyses: Analyses) -> list[ZoneLoss]:
+    """Return the zone loss at the highest load that it overloads, and at the load that it overloads most."""
+    growth = growth_of(at_peak.service, analyses.load)
+    if growth is None:
+        return [at_peak]
+    healthy = replace(at_peak.usage(at_peak.count), growth=growth)
+    cases = at_highest_overload(healthy, LARGEST_ZONE), at_fullest(healthy, LARGEST_ZONE)
+    return [ZoneLoss.of_usage(at_peak.service, case) for case in cases]
+
+
+def _is_absorbed(loss: ZoneLoss, analyses: Analyses) -> bool:
+    """Return whether queues hold the excess requests until autoscaling has reacted, or they can be shed."""
     time = loss.growth_time
-    if loss.can_grow and time is not None and loss.queue_holds(time):
-        return
-    if _sheds_enough(loss, analyses):
-        return
-    yield _zone_loss_finding(loss, analyses, known=isinstance(load, Known) and isinstance(exact_count, Known))
+    return (loss.can_grow and time is not None and loss.queue_holds(time)) or _sheds_enough(loss, analyses)
 
 
 def _sheds_enough(loss: ZoneLoss, analyses: Analyses) -> bool:
@@ -139,7 +155,7 @@ def _sheds_enough(loss: ZoneLoss, analyses: Analyses) -> bool:
         return False
     best_effort_rate = sum(flow.spec.peak or 0.0 for flow in service.entered_by if flow.spec.tier == "best-effort")
     is_tested = of_control(service.spec.load_shedding, "load_shedding").holds
-    if not exceeds(loss.offered - best_effort_rate, loss.capacity):
+    if not exceeds(loss.offered - best_effort_rate * loss.multiple, loss.capacity):
         return True
     return is_tested and not analyses.promises.concern(service)
 
@@ -152,20 +168,23 @@ def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Fi
     remaining = "one" if loss.left == 1 else str(loss.left)
     matters = analyses.promises.concern(loss.service) or analyses.promises.matters(loss.service)
     severity = WARNING if matters else INFO
+    healthy = loss.usage(loss.count)
+    is_at_peak = loss.multiple == 1
+    demand = f"Peak load is {'' if known else 'at least '}{offered}" if is_at_peak else f"Load is then {offered}"
     return Finding(
         at=loss.service,
         field=loss.field,
         severity=severity,
         message=(
-            f"'{name}' loses {loss.lost} of {show(loss.count, 'replicas')} if its largest zone fails. "
-            f"Peak load is {'' if known else 'at least '}{offered}, "
-            f"but the remaining {remaining} can serve only {capacity}{_autoscaling_note(loss)}"
+            f"'{name}' loses {loss.lost} of {show(loss.count, 'replicas')} if its largest zone fails"
+            f"{'' if is_at_peak else f' {healthy.when}'}. "
+            f"{demand}, but the remaining {remaining} can serve only {capacity}{_autoscaling_note(loss)}"
         ),
         summary=f"'{name}' serves {capacity} of {offered} if a zone fails",
         exposure=loss.offered / loss.capacity,
         evidence=(
-            Evidence("peak load", loss.offered, "/s"),
-            Evidence("replicas at peak", loss.count),
+            Evidence("peak load" if is_at_peak else "load", loss.offered, "/s"),
+            Evidence(f"replicas {healthy.when}", loss.count),
             Evidence("replicas in the fullest zone", loss.lost),
             Evidence("rate of one replica", loss.rate_of_one, "/s"),
             Evidence("capacity left", loss.capacity, "/s"),
@@ -174,7 +193,7 @@ def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Fi
         formula="capacity left = (replicas at peak - replicas in the largest zone) x rate per replica",
         clears=tuple(replace(clear, severity=severity) for clear in _zone_loss_clears(loss)) if known else (),
         remedy=_zone_loss_remedy(loss),
-        lost=overloading_losses(loss.service, loss.usage(loss.count), analyses),
+        lost=overloading_losses(loss.service, healthy, analyses),
     )
 
 
@@ -206,7 +225,7 @@ def _zone_loss_remedy(loss: ZoneLoss) -> Remedy:
         # Autoscaling adds replicas too late for a lost zone.
         bounds = quoted_edit(f"replicas: {{min: {count}, max: {max(count, maximum)}}}")
         advice = f"Run {count} replicas of '{name}' (" + bounds + ")"
-    return advice + " to leave headroom at peak when a zone fails."
+    return advice + f" to leave headroom{' at peak' if loss.multiple == 1 else ''} when a zone fails."
 
 
 def _autoscaling_note(loss: ZoneLoss) -> str:

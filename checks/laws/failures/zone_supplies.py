@@ -41,6 +41,7 @@ from archlint.plugin import (
     show,
 )
 from archlint.system.naming import name_targets
+lazy from archlint.analysis.usage.below_peak import at_fullest
 
 
 def _may_span_zones(component: Component) -> bool:
@@ -69,7 +70,8 @@ def resource_short_after_zone_loss(component: Component, analyses: Analyses, opt
     What it finds: a resource that covers peak load with all instances running, but not after losing the zone with the
     most instances. The check covers:
 
-    - a service's pools, bulkheads, concurrency, memory and ports
+    - a service's pools, bulkheads, concurrency, memory and ports, at every load up to its peak if it autoscales
+    - the replicas that a service's requests and messages share
     - a topic's busiest consumer, which has the most partitions and the hottest key
     - a network's nodes, and a pooler's server and client connections
     - a broker's nodes, unless LAW130 already reports the broker
@@ -161,7 +163,7 @@ def _shortage_finding(component: Component, shortage: Shortage, analyses: Analys
             *nominal_evidence(usage_for_exposure.if_even.used, usage_for_exposure.used),
         ),
         formula="capacity left = (instances at peak - instances in the largest zone) x capacity per instance",
-        remedy=_shortage_remedy(component, usage, analyses),
+        remedy=_shortage_remedy(component, healthy, usage, analyses),
         key=usage.resource,
         lost=overloading_losses(component, healthy, analyses),
         assumes=usage.basis.assumes,
@@ -174,20 +176,22 @@ def _describe_demand(usage: Usage) -> str:
     target = f" to {name_targets(element)}" if isinstance(element, Call) else ""
     peak = show(usage.peak, usage.unit)
     sustained = " (its peak)" if peak == demand else f" sustained (the queue absorbs the {peak} peak)"
+    rate = "peak rate" if usage.multiple == 1 else "rate"
     reads = "read " if usage.field == "capacity.reads" else ""
     return {
-        "pool": f"needs {demand} connections{target} at peak",
-        "bulkhead": f"needs {demand} bulkhead permits for calls{target} at peak",
-        "ports": f"needs ports for new connections{target} at a peak rate of {demand}",
+        "pool": f"needs {demand} connections{target} {usage.when}",
+        "bulkhead": f"needs {demand} bulkhead permits for calls{target} {usage.when}",
+        "ports": f"needs ports for new connections{target} at a {rate} of {demand}",
         "connections": f"has {demand} client connections from the surviving callers",
-        "slots": f"needs {demand} workers at peak",
-        "memory": f"needs {demand} of memory for in-flight requests at peak",
+        "slots": f"needs {demand} workers {usage.when}",
+        "replicas": f"keeps {demand} replicas busy with all its work {'on average' if usage.consumes else usage.when}",
+        "memory": f"needs {demand} of memory for in-flight requests {usage.when}",
         "consumers": f"must process messages from '{element.name}' at {demand}{sustained}",
         "capacity": f"has a {usage.kind_of_demand} {reads}load of {demand}",
     }[usage.resource]
 
 
-def _shortage_remedy(component: Component, usage: Usage, analyses: Analyses) -> Remedy:
+def _shortage_remedy(component: Component, healthy: Usage, usage: Usage, analyses: Analyses) -> Remedy:
     """Return the advice that covers the demand without one zone."""
     if usage.resource == "ports":
         return either(
@@ -198,6 +202,8 @@ def _shortage_remedy(component: Component, usage: Usage, analyses: Analyses) -> 
         return _advise_more_consumers(usage.element, usage, analyses)
     if usage.field == "replicas":
         return _advise_more_replicas(component, usage) + ", which leaves headroom when a zone fails."
+    if healthy.growth is not None:  # the size must also be enough when fewer replicas run
+        usage = after_loss(at_fullest(healthy, LARGEST_ZONE), analyses.load, LARGEST_ZONE)
     value = usage.enough(NEAR)
     enough = edit(usage.field, value) if value else "cover peak load"
     if usage.resource == "capacity":

@@ -16,6 +16,7 @@ from archlint.analysis.technology import does
 from archlint.analysis.timing.balancers import as_balancer
 from archlint.analysis.timing.proxies import idle_timeout
 from archlint.analysis.timing.retry_policy import is_retried, retried_on
+from archlint.analysis.usage.resources import up_to_peak
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -154,8 +155,10 @@ def connection_churn(call_or_flow: Call | Flow, analyses: Analyses, options: Por
 
 def _port_exhaustion_findings(call: Call, analyses: Analyses, options: Ports) -> Iterator[Finding]:
     rate, count = need(call, analyses.load.of_call(call), analyses.capacity.most_at_peak(call.caller))
-    rate_per_instance = rate / max(1, count)
-    ports_taken = rate_per_instance / max(1, len(call.targets)) * options.time_wait
+    ports_per_call = options.time_wait / max(1, len(call.targets))
+    usage = up_to_peak(call, rate * ports_per_call, options.ephemeral_ports, max(1, count), analyses.load)
+    rate_per_instance = rate * usage.multiple / usage.running
+    ports_taken = rate_per_instance * ports_per_call
     if ports_taken <= options.ephemeral_ports:
         # The instance count above is an upper bound, so passing requires the exact one.
         need(call, analyses.capacity.instances_at_peak(call.caller))

@@ -16,6 +16,7 @@ from archlint.analysis.load.connections.callers import (
     sharing_pool,
 )
 from archlint.analysis.load.instances import serving_nodes
+from archlint.analysis.usage.resources import up_to_peak
 from archlint.analysis.values import lower_bound_sum
 from archlint.checks.findings.harms import overload_harm
 from archlint.checks.fixes.pool_sizes import edit_pooler_size
@@ -129,7 +130,9 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
     exact_count = analyses.capacity.instances_at_peak(call.caller)
     in_use, missing = lower_bound_sum(connections_in_use(other, analyses.load) for other in calls_in_pool)
     per_instance = connections_of_one(call, size)
-    offered = in_use.value
+    usage = up_to_peak(call, in_use.value, per_instance, count, analyses.load)
+    offered = usage.demand
+    count = usage.running
     available = per_instance * count
     is_unlimited = size == 0 and stated(call.spec, "pool.bounded") is False
     if is_unlimited or not count or not exceeds(offered, HEADROOM * available):
@@ -153,7 +156,8 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
         summary=f"'{call.caller.label}' connection pool for {name_targets(call)} is too small",
         message=(
             f"'{call.caller.label}' needs {'' if missing is None else 'at least '}{show(offered, 'connections')} to "
-            f"{targets} at peak, against a total pool size of {show(available)} on {show(count, 'instances')}{risk}"
+            f"{targets} {usage.when}, against a total pool size of {show(available)} on "
+            f"{show(count, 'instances')}{risk}"
         ),
         exposure=exposure,
         evidence=(

@@ -48,6 +48,7 @@ from archlint.analysis.usage.consumers import (
     uneven_assignment,
     usage_with_even_keys,
 )
+from archlint.analysis.usage.resources import has_mixed_work
 from archlint.checks.fixes.replica_counts import add_consumers, count_that_leaves, run_consumers, scale_to
 from archlint.checks.fixes.settings import quote_settings
 from archlint.checks.fixes.split_keys import with_shortfalls
@@ -84,6 +85,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import AbsentOperand
+lazy from archlint.checks.laws.load.shared_replicas import shared_replicas_finding
 lazy from archlint.checks.laws.load.stopped_consumers import stopped_group_findings
 
 UNLIMITED, NONE = "unlimited", "none"
@@ -341,8 +343,9 @@ def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Ite
     - Error: throughput is below the 30-day mean rate, so the backlog never drains.
     - Warning: throughput is only below the peak rate, and lag exceeds `max_lag` or a flow's `completion` within one
       hour at peak. This also applies if there is no mean rate to show that the consumers catch up.
-    - Warning: the group keeps up, but not its consumer with the most partitions, or not the replicas that a worker's
-      topics share.
+    - Warning: the group keeps up, but not its consumer with the most partitions.
+    - Warning: a service's requests and topics each fit its replicas, but not all together. A consumer at its full rate
+      counts as a whole replica, unless `processing` and `capacity.concurrency` show that it needs only some workers.
     - Warning: a `batch` is fast enough if processed in parallel, but not sequentially. Set `per_instance` to the actual
       rate.
     - Warning, regardless of rates: the measured `peak_lag` exceeds `max_lag`, the `max_lag` of a projection that the
@@ -361,7 +364,8 @@ def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Ite
     How to fix: Add consumers and partitions, handle messages in batches, or do less work per message.
 
     When it is wrong: `per_instance` was measured with one consumer while a shared datastore was the bottleneck. Or the
-    peak lasts only minutes, and late messages are harmless.
+    peak lasts only minutes, and late messages are harmless. Or a service's consumers mostly wait, on threads of their
+    own.
 
     Sources: L. Kleinrock, Queueing Systems, Volume 1: Theory, 1975, chapter 2 (stability); ITU-T Recommendation E.600,
     Terms and definitions of traffic engineering, 1993 (busy hour); Apache Kafka documentation, "Consumers", 2024,
@@ -392,18 +396,24 @@ def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Ite
     if has_no_instances(consume) and all(map(has_no_instances, sharing(consume))):
         yield from stopped_group_findings(consume, analyses)
         return
-    lag_finding = _measured_lag_finding(consume, analyses)
+    other_finding = _shared_replicas_finding(consume, analyses) or _measured_lag_finding(consume, analyses)
     try:
         rate_finding = _slow_consumers_finding(consume, analyses) or _slow_service_finding(consume, analyses)
     except AbsentOperand:
         raise  # a kind of `NotApplicable` that means a bug in this check, so it must not be swallowed below
     except NotApplicable, Unknown:
-        # A measured lag is worth reporting even if the rates can't be compared.
-        if lag_finding is None:
+        # These are worth reporting even if the consumer's own rates can't be compared.
+        if other_finding is None:
             raise
         rate_finding = None
-    if finding := rate_finding or lag_finding:
+    if finding := rate_finding or other_finding:
         yield replace(finding, rule="slow")
+
+
+def _shared_replicas_finding(consume: Consume, analyses: Analyses) -> Finding | None:
+    service = consume.consumer
+    is_mixed = isinstance(service, Service) and has_mixed_work(service, analyses.load)
+    return shared_replicas_finding(consume, analyses) if is_mixed else None
 
 
 def _measured_lag_finding(consume: Consume, analyses: Analyses) -> Finding | None:

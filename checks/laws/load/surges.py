@@ -28,7 +28,7 @@ from archlint.analysis.technology import receivers
 from archlint.analysis.timing.balancers import method_before
 from archlint.analysis.usage.capacities import peak_usages
 from archlint.analysis.usage.model import fullest
-from archlint.analysis.usage.resources import at_multiple, usages
+from archlint.analysis.usage.resources import usages
 from archlint.checks.fixes.alternatives import SHED_LOAD, listed_changes
 from archlint.checks.fixes.replica_counts import edit_instances, replica_count_field, scale_to
 from archlint.checks.laws.load.broker_load import bytes_through
@@ -455,7 +455,7 @@ def _surged_pool_findings(service: Component, factor: float, analyses: Analyses)
         if pool.resource != "pool" or not isinstance(call, Call):
             continue
         rise = min([factor, *map(analyses.surges.at, call.targets)])
-        surged = at_multiple(pool, rise)
+        surged = pool.at_multiple(rise)
         used = surged.used
         if exceeds(used, 1) and not pool.is_overloaded:
             size = surged.limit
