@@ -13,10 +13,11 @@ from archlint.analysis.availability.losses import domains_in_use
 from archlint.analysis.cascades.cascade import Cascade, Loss
 from archlint.analysis.cascades.paths import SLIGHT
 from archlint.analysis.cascades.workers import start_of
+from archlint.analysis.load.instances import possible_zones
 from archlint.analysis.operations.outage_timeline import timeline
 from archlint.analysis.unhandled_messages import unhandled_by_consume
 from archlint.analysis.usage.below_peak import loses_only_replica
-from archlint.analysis.usage.survivors import Outage
+from archlint.analysis.usage.survivors import ZonesDown
 from archlint.common.phrases import listed_names
 from archlint.queries.impact_flows import FAILING, AffectedFlow, flow_states
 from archlint.queries.impact_timeline import causes
@@ -48,26 +49,30 @@ class ZoneOutage(Struct, frozen=True):
         return self._stopped
 
 
-def zone_outages(analyses: Analyses) -> Iterator[ZoneOutage]:
+def zone_outages(analyses: Analyses) -> list[ZoneOutage]:
+    """Return the worst outage of each zone that the system can't lose."""
+    outages = {outage.zone: outage for outage in (*_outages_at_low_load(analyses), *_outages_at_peak(analyses))}
+    return [outages[zone] for zone in sorted(outages)]
+
+
+def _outages_at_peak(analyses: Analyses) -> Iterator[ZoneOutage]:
     assumed = analyses.with_default_load
     declared = analyses.without_default_load
-    domains = domains_in_use(analyses.single_failures.losses)
-    for zone in sorted((domain for domain in domains if domain.kind == "zone"), key=lambda zone: zone.name):
+    for zone in (domain for domain in domains_in_use(analyses.single_failures.losses) if domain.kind == "zone"):
         if outage := _outage_without(zone, assumed):
             yield replace(outage, estimated=assumed is not declared and _outage_without(zone, declared) is None)
-        elif outage := _outage_at_low_load(zone, analyses):
-            yield outage
 
 
-def _outage_at_low_load(zone: Domain, analyses: Analyses) -> ZoneOutage | None:
-    """Return the outage of the services that requests need, if they have scaled in to one replica in this zone."""
-    losses = analyses.outages.losses
-    loss = Outage({zone}, losses.topologies)
-    needed = losses.graph.needed_by(start_of(entry)[0] for entry in entries(analyses))
-    names = [part.label for part in needed if isinstance(part, Service) and loses_only_replica(part, loss)]
-    if not names:
-        return None
-    return ZoneOutage(zone.name, f"may take the only replica of {listed_names(names, most=3)} at low load")
+def _outages_at_low_load(analyses: Analyses) -> Iterator[ZoneOutage]:
+    """Yield the zones that may hold the last replica of a service that requests need, once it has scaled in."""
+    needed = analyses.outages.losses.graph.needed_by(start_of(entry)[0] for entry in entries(analyses))
+    names_by_zone: dict[str, list[str]] = {}
+    for service in (component for component in needed if isinstance(component, Service)):
+        for zone in possible_zones(service):
+            if loses_only_replica(service, ZonesDown((zone,))):
+                names_by_zone.setdefault(zone, []).append(service.label)
+    for zone, names in names_by_zone.items():
+        yield ZoneOutage(zone, f"may take the only replica of {listed_names(sorted(names), most=3)} at low load")
 
 
 def _outage_without(zone: Domain, analyses: Analyses) -> ZoneOutage | None:

@@ -42,6 +42,8 @@ class Trait(StrEnum):
     """At an exposure of 1 or more, the component cannot serve its peak."""
     MARGIN = auto()
     """The component has too little spare capacity for a failure, a deploy or a surge."""
+    BELOW_PEAK = auto()
+    """The finding is about a load below the peak, so it replaces no other check's findings."""
     SHARED_BUDGET = auto()
     """A shared resource is exhausted. The fix frees up what other fixes consume."""
     DEMAND_IS_MAXIMUM = auto()

@@ -152,9 +152,9 @@ def test_a_rate_limit_takes_the_walls_behind_it_away(tmp_path: Path) -> None:
     assert [wall.component for wall in walls_of(tmp_path, text + "flows: {f: {entry: a, peak: 100/s}}")] == ["a"]
 
 
-@pytest.mark.parametrize(("hold", "at"), [("100.5ms", 8 / 1.005), ("105ms", 1.6 / 1.05)])
-def test_an_overload_that_the_next_replica_ends_at_once_is_no_wall(tmp_path: Path, hold: str, at: float) -> None:
-    """Each replica starts at 80/s for one, when its 8 connections are 100.5% or 105% full. The last is the tenth."""
+@pytest.mark.parametrize(("hold", "at"), [("100.5ms", 1.6 / 1.005), ("105ms", 1.6 / 1.05)])
+def test_an_overload_is_a_wall_even_if_the_next_replica_ends_it_at_once(tmp_path: Path, hold: str, at: float) -> None:
+    """Each replica starts at 80/s for one, when its 8 connections are 100.5% or 105% full."""
     scales = "replicas: {min: 2, max: 10}, autoscaling: {target: 80%}, capacity: {per_replica: 100/s}"
     web = f"{scales}, load: {{peak: 100/s}}, calls: [{{to: x, pool: {{size: 8, hold: {hold}}}}}]"
     first = walls_of(tmp_path, f"services: {{web: {{{web}}}, x: {{}}}}")[0]

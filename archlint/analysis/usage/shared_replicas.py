@@ -61,10 +61,16 @@ def _work_of_messages(consume: Consume, replicas: int, load: Load) -> Work | Non
     replicas_per_message = min(active, replicas) / group.if_even.limit
     time = time_of_message(consume)
     workers = replica_concurrency(consume.consumer)
+    assumes = group.basis.assumes
     if time and workers and not may_batch(consume):  # by Little's law, it may need only a few of the workers
         replicas_per_message = min(replicas_per_message, time / workers * active / group.serving)
+    elif consume.spec.per_instance is not None:
+        assumes = (
+            f"the consumers of '{consume.consumer.label}' fill their replica at `per_instance`. "
+            "If not, set `processing.mean` and `capacity.concurrency`"
+        )
     handled = min(group.peak, group.if_even.limit)  # further messages wait in the topic
-    return Work(consume, handled * replicas_per_message, group.demand * replicas_per_message, group.basis.assumes)
+    return Work(consume, handled * replicas_per_message, group.demand * replicas_per_message, assumes)
 
 
 def shared_usage(service: Component, load: Load) -> Usage | None:
@@ -91,7 +97,8 @@ def shared_usage(service: Component, load: Load) -> Usage | None:
         sustained=sum(part.sustained for part in work) if is_worker else None,
         each=1.0,
         serving=running,
-        running=running,
+        # Without a declared capacity, the sum is too uncertain to ask for spare replicas on top of it.
+        running=running if service.spec.capacity is not None else 0,
         growth=growth,
         basis=Basis(assumes=next((part.assumes for part in work if part.assumes), "")),
     )

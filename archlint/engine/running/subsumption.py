@@ -6,6 +6,7 @@ from msgspec.structs import replace
 
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.system.elements import Element, Path, System
+from archlint.system.traits import Trait
 
 Place = tuple[System, Path]
 
@@ -14,11 +15,11 @@ def without_subsumed(outcomes: Outcomes) -> Outcomes:
     """Return the outcomes with each finding that a subsuming check explains moved to `subsumed`.
 
     The two findings must share an element. A finding that lists the keys which it explains leaves other keys alone. An
-    `unproven` finding explains nothing, and a milder finding never replaces a worse one.
+    `unproven` finding or one below the peak explains nothing, and a milder finding never replaces a worse one.
     """
     replacing: dict[tuple[str, Place], list[Raised]] = {}
     for raised in outcomes.raised:
-        if raised.unproven:
+        if raised.unproven or Trait.BELOW_PEAK in raised.finding.traits:
             continue
         for code in raised.check.subsumes:
             for element in elements_concerned(raised):

@@ -198,6 +198,7 @@ def _shortage_finding(component: Component, shortage: Shortage, resources: list[
     field = instances_field(component)
     needed = at_least(usage.busy_instances + 1)
     is_fixed = stated(component.spec, field) == healthy.serving
+    at_peak = " at peak" if usage.multiple == 1 else ""
     loss_text = "one instance" if usage.resource == "consumers" else f"1 of {show(healthy.serving, 'instances')}"
     return Finding(
         at=component,
@@ -217,7 +218,9 @@ def _shortage_finding(component: Component, shortage: Shortage, resources: list[
         formula="capacity left = (instances at peak - 1) x capacity per instance",
         clears=(Clear(field, needed.value, needed.text, INFO),) if is_fixed and usage.resource == "rate" else (),
         remedy=_remedy_on_host(component, resources, analyses)
-        or _run_more(component, shortage, resources, analyses) + ", so the rest have headroom at peak when one fails.",
+        or _run_more(component, shortage, resources, analyses)
+        + f", so the rest have headroom{at_peak} when one fails.",
+        traits=() if usage.multiple == 1 else (Trait.BELOW_PEAK,),
     )
 
 

@@ -194,6 +194,7 @@ def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Fi
         clears=tuple(replace(clear, severity=severity) for clear in _zone_loss_clears(loss)) if known else (),
         remedy=_zone_loss_remedy(loss),
         lost=overloading_losses(loss.service, healthy, analyses),
+        traits=() if is_at_peak else (Trait.BELOW_PEAK,),
     )
 
 

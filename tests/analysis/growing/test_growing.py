@@ -65,16 +65,16 @@ def test_a_crossing_is_the_first_multiple_that_is_over(use, at):
     assert crossing(use, 1, 10) == pytest.approx(at, rel=1e-4)
 
 
-def test_an_overload_starts_where_it_last_began():
+def test_an_overload_starts_at_the_lowest_load_that_is_over():
     """Steps at 0.5, 1.5 and 3 each double the limit."""
 
     def use(share):
         return lambda m: share * m / 2 ** sum(m > step for step in (0.5, 1.5, 3))
 
     assert onset(use(1.5), 0.001, 10, [0.5, 1.5, 3]) == pytest.approx(4 / 3)
-    assert onset(use(2.5), 0.001, 10, [0.5, 1.5, 3]) == pytest.approx(0.8)
+    assert onset(use(2.5), 0.001, 10, [0.5, 1.5, 3]) == pytest.approx(0.4)  # it fits again from 0.5x to 0.8x
     assert onset(use(5.0), 0.001, 10, [0.5, 1.5, 3]) == pytest.approx(0.2)
-    assert onset(use(3.99), 0.001, 10, [0.5, 1.5, 3]) == pytest.approx(1 / 3.99)  # not 0.5013x: the pause is brief
+    assert onset(use(3.99), 0.001, 10, [0.5, 1.5, 3]) == pytest.approx(1 / 3.99)
     assert onset(use(0.5), 0.001, 10, [0.5, 1.5, 3]) is None
     assert onset(lambda m: 2 + m, 0.001, 10) == 0
 

@@ -318,7 +318,6 @@ def test_the_topics_of_a_worker_share_its_replicas(ask):
     assert severities(ask, TWO_TOPICS, "LAW027") == ["warning"]
     assert severities(ask, TWO_TOPICS, "LAW027", "--scale-load=0.9x") == []
     assert severities(ask, TWO_TOPICS, "LAW133", "--scale-load=2x") == ["warning"]
-    assert "counts only one topic" in ask(TWO_TOPICS, "headroom", form="text")
 
 
 BROKER = """

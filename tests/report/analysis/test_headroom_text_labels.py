@@ -41,10 +41,10 @@ def test_an_autoscaled_service_shows_both_stages_of_a_zone_loss(headroom):
     assert "10 of 15 (30% used)" in " ".join(text.split())
 
 
-def test_a_row_says_that_it_omits_messages(headroom):
+def test_a_row_adds_up_requests_and_messages(headroom):
     manifest = """
 flows: {view: {entry: web, peak: 100/s}}
 services: {web: {replicas: 2, capacity: {per_replica: 100/s}, consumes: [bus/edits]}}
 brokers: {bus: {topics: {edits: {load: {peak: 50/s}}}}}
 """
-    assert "either its requests or its messages" in headroom(manifest)
+    assert "75% of 2 " in headroom(manifest)  # (100/s + 50/s) / (2 x 100/s)
