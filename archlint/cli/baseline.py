@@ -15,9 +15,9 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from archlint.cli.check import PROFILES, STANDARD_INPUT
-from archlint.cli.output import locked_for_update, show_notes, to_file, to_stderr, to_stdout
+from archlint.cli.output import locked_for_update, show_notes, to_stderr
 from archlint.cli.parameters import date_of, format_option, output_option, paths_argument, rules_option
-from archlint.cli.reports import ReportingCommand
+from archlint.cli.reports import put, reject_output
 from archlint.cli.settings import RunSettings, configuration_options
 from archlint.cli.sources import (
     CHOICES,
@@ -93,7 +93,7 @@ def command() -> None:
     """
 
 
-@command.command("write", cls=ReportingCommand, short_help="Record current findings in the baseline.")
+@command.command("write", short_help="Record current findings in the baseline.")
 @_run_options
 @click.option("--reason", metavar="TEXT", help="Reason to record for entries that have none.")
 @click.pass_context
@@ -106,7 +106,7 @@ def write(context: click.Context, /, reason: str | None, **given: Any) -> int:
     return _update_baseline("written", _run(context, given, must_exist=False), partial(written, reason=reason))
 
 
-@command.command("prune", cls=ReportingCommand, short_help="Remove fixed findings from the baseline.")
+@command.command("prune", short_help="Remove fixed findings from the baseline.")
 @_run_options
 @click.pass_context
 def prune(context: click.Context, /, **given: Any) -> int:
@@ -114,14 +114,14 @@ def prune(context: click.Context, /, **given: Any) -> int:
     return _update_baseline("pruned", _run(context, given), pruned)
 
 
-@command.command("check", cls=ReportingCommand, short_help="Fail if findings differ from the baseline.")
+@command.command("check", short_help="Fail if findings differ from the baseline.")
 @_run_options
 @click.pass_context
 def check(context: click.Context, /, **given: Any) -> int:
     """Exit with 1 if a finding is new or worse than recorded, or if a recorded finding is gone."""
     run = _run(context, given)
     comparison = run.compared()
-    _print_result(run, comparison, as_text(comparison))
+    put(_in_format(run, comparison, as_text(comparison)), run.output, run.format)
     if run.report.faults:
         return _report_faults(run.report)
     return exit_codes.CLEAN if comparison.holds else exit_codes.FINDINGS
@@ -230,7 +230,7 @@ def _run_checks(request: Request, source: str | None) -> Report:
 
 def _check_request(settings: RunSettings, options: dict[str, Any]) -> Request:
     """Return the request that `archlint check` would make with these options, without a baseline."""
-    other_options = ("baseline", "config", "isolated", *CHOICES)
+    other_options = ("baseline", "config", "isolated", "force", *CHOICES)
     fields: dict[str, Any] = {name: value for name, value in options.items() if name not in other_options}
     fields |= {
         "profile": settings.given("profile"),
@@ -267,19 +267,16 @@ def _update_baseline(action: str, run: _BaselineRun, change: Callable[[BaselineC
         # Another process may have changed it meanwhile.
         comparison = replace(run, baseline=_read_baseline(file, must_exist=False)).compared()
         update = change(comparison)
+        result = _in_format(run, comparison, as_change(action, update, comparison, run.sources))
+        reject_output(run.output, result)
         save_edits({file: with_line_ends_of(saved_text(file), render_baseline(update.baseline))})
-    _print_result(run, comparison, as_change(action, update, comparison, run.sources))
+    put(result, run.output, run.format)
     return exit_codes.FINDINGS if comparison.errors else exit_codes.CLEAN
 
 
-def _print_result(run: _BaselineRun, comparison: BaselineComparison, text: str) -> None:
-    """Write `text`, or the comparison as JSON, to the output file or to standard output."""
-    is_json = run.format == "json"
-    content = as_json(comparison) if is_json else text
-    if run.output is not None:
-        to_file(run.output, content)
-    else:
-        to_stdout(content, "utf-8" if is_json else None)
+def _in_format(run: _BaselineRun, comparison: BaselineComparison, text: str) -> str:
+    """Return `text`, or the comparison as JSON if that is the run's format."""
+    return as_json(comparison) if run.format == "json" else text
 
 
 def _report_faults(report: Report) -> int:

@@ -65,7 +65,13 @@ KINDS = (
 @format_option("text", "json")
 @output_option()
 def command(
-    kind: str | None, names: tuple[str, ...], recognised: bool, rules: tuple[str, ...], format: str, output: str | None
+    kind: str | None,
+    names: tuple[str, ...],
+    recognised: bool,
+    rules: tuple[str, ...],
+    format: str,
+    output: str | None,
+    **_: object,
 ) -> int:
     """List the catalogue entries of one kind. With no arguments, list the kinds and their entry counts.
 
@@ -84,7 +90,7 @@ def command(
         items = _ITEMS[kind](lists)
     columns = COLUMNS["recognised" if recognised else kind or "kinds"]
     text = as_json(kind or "kinds", items) if format == "json" else as_table(items, columns)
-    put(text, output, json=format == "json")
+    put(text, output)
     return lists.code
 
 

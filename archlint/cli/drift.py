@@ -7,9 +7,9 @@ from functools import partial
 import click
 
 from archlint.cli.monitoring import monitoring_options, split_files_and_monitoring
-from archlint.cli.output import show_notes, to_file, to_stderr, to_stdout
+from archlint.cli.output import show_notes, to_stderr
 from archlint.cli.parameters import format_option, output_option, paths_argument
-from archlint.cli.reports import ReportingCommand
+from archlint.cli.reports import put
 from archlint.cli.settings import tree_of_hook
 from archlint.cli.sources import (
     choice_options,
@@ -32,7 +32,7 @@ lazy from archlint.report.inventory import as_data
 lazy from archlint.report.style import visible
 
 
-@click.command("drift", cls=ReportingCommand)
+@click.command("drift")
 @click.argument("manifest", metavar="MANIFEST")
 @click.option(
     "--against", "source", required=True, metavar="SOURCE",
@@ -91,10 +91,7 @@ def command(
         text = as_json(comparison.manifest, comparison.drifts, None if contents is None else as_data(contents))
     else:
         text = "\n".join(map(visible, as_text(comparison.manifest, comparison.drifts).split("\n")))
-    if output is not None:
-        to_file(output, text)
-    else:
-        to_stdout(text, "utf-8" if format == "json" else None)
+    put(text, output)
     if imported:
         print_inventory(imported)
     failed = bool(comparison.drifts or errors) and not exit_zero

@@ -20,7 +20,9 @@ lazy from archlint.report.pages.explanation import Explanation, render_explanati
 @format_option("text", "markdown", "json")
 @output_option()
 @color_option()
-def command(words: tuple[str, ...], rules: tuple[str, ...], format: str, output: str | None, color: str) -> int:
+def command(
+    words: tuple[str, ...], rules: tuple[str, ...], format: str, output: str | None, color: str, **_: object
+) -> int:
     """Explain a check, field, term, recipe, technology or problem.
 
     \b
@@ -45,7 +47,7 @@ def command(words: tuple[str, ...], rules: tuple[str, ...], format: str, output:
     explanation = explain_topic(" ".join(words), registry)
     terminal = options_for_terminal(color)
     if output is not None or format != "text":
-        put(render_explanation(explanation, format), output, json=format == "json")
+        put(render_explanation(explanation, format), output)
     elif terminal.color:
         _print_styled(explanation, terminal.columns)
     else:

@@ -11,7 +11,7 @@ from typing import Any
 import click
 from msgspec.structs import replace
 
-from archlint.cli.output import show_notes, to_file, to_stdout
+from archlint.cli.output import is_stream, show_notes, to_stdout
 from archlint.cli.parameters import date_of, output_option, paths_argument
 from archlint.cli.queries import open_workspace
 from archlint.cli.settings import RunSettings, configuration_options
@@ -20,6 +20,8 @@ from archlint.engine import exit_codes
 from archlint.files.discovery import Source, is_manifest, read_source
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.shell import shell_words
+lazy from archlint.cli.overwrite_guard.marks import MARK_START
+lazy from archlint.cli.overwrite_guard.own_files import write_manifest
 lazy from archlint.cli.sources import without_manifest
 lazy from archlint.engine.findings.other_systems import AcceptedRisk
 lazy from archlint.engine.registration import load_registry
@@ -79,8 +81,8 @@ def command(
     if output is None:
         to_stdout(text, "utf-8")
     else:
-        _reject_other_file(output, system.name)
-        to_file(output, text)
+        force = options["force"] or _is_unmarked_export(output, system.name)
+        write_manifest(output, text, "export", settings.read(), force)
     show_notes([*_notes(system, catalogue, of_plugins, output), *gaps])
     return exit_codes.CLEAN
 
@@ -123,14 +125,23 @@ def _is_same_file(path: str, other: str | None) -> bool:
     return other is not None and os.path.realpath(path) == os.path.realpath(other)
 
 
-def _reject_other_file(path: str, system: str) -> None:
-    """Raise UsageError if the file has anything but an earlier export of this system."""
+def _is_unmarked_export(path: str, system: str) -> bool:
+    """Return whether the file is an export of this system without a mark, as from a shell redirect.
+
+    Raises UsageError if it is an export of another system.
+    """
     reject_link_out(path)
-    if not os.path.isfile(path):
-        return
+    if is_stream(path) or not os.path.isfile(path):
+        return False
     earlier = DescribedSystem(read_source(Path(path)))
-    if earlier.text.strip() and (export_date(earlier.loaded.document) is None or earlier.name != system):
-        raise UsageError(f"won't overwrite {path}, which isn't an export of '{system}'; delete it or use another path")
+    if export_date(earlier.loaded.document) is None:
+        return False
+    if earlier.name != system:
+        raise UsageError(
+            f"nothing was written: {path} is an export of '{earlier.name}'. "
+            "Choose another path, or overwrite it with --force"
+        )
+    return MARK_START not in earlier.text
 
 
 def _notes(system: System, catalogue: Catalogue, of_plugins: Container[str], output: str | None) -> Iterator[str]:

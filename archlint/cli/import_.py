@@ -11,7 +11,7 @@ import click
 
 from archlint.cli.monitoring import monitoring_options, split_files_and_monitoring
 from archlint.cli.output import show_notes, to_stderr, to_stdout
-from archlint.cli.parameters import force_option, format_option, output_option, paths_argument
+from archlint.cli.parameters import format_option, output_option, paths_argument
 from archlint.cli.progress import progress
 from archlint.cli.reports import put
 from archlint.cli.sources import (
@@ -69,7 +69,6 @@ _EPILOG += ", prometheus (metrics from a server URL)"
 @monitoring_options
 @format_option("text", "json")
 @output_option()
-@force_option()
 def command(
     source: str,
     paths: tuple[str, ...],
@@ -110,7 +109,7 @@ def command(
         imported = imported.with_body(_with_measurements(imported.body, "draft", monitoring))
     text = _as_json(imported) if format == "json" else drafted_text(imported)
     if output is None or format == "json":
-        put(text, output, json=True)
+        put(text, output, "json" if format == "json" else "yaml")
     else:
         used = {origin.file.path for origin in imported.finished.origins.values()}
         write_manifest(output, text, "import", filter(None, used), force)

@@ -26,6 +26,7 @@ from archlint.files.paths import relative_path
 from archlint.files.shell import shell_words
 from archlint.report.style import visible
 lazy from archlint.cli.editing.going_live import FromOptions, existing_manifest, go_live, manifest_above
+lazy from archlint.cli.overwrite_guard.own_files import write_answer
 lazy from archlint.cli.schema import for_editors
 lazy from archlint.editing.live_starter import live_starter
 lazy from archlint.files.boundary import root_of, why_outside
@@ -190,7 +191,7 @@ def _write_schema(folder: str) -> str:
     """Write the schema next to the manifest if it is missing, and return the comment that links an editor to it."""
     target = os.path.join(folder, SCHEMA)
     if not os.path.lexists(target):
-        to_file(target, for_editors())
+        write_answer(target, for_editors(), "schema", "json-schema", force=False)
         to_stderr(
             f"note: {SCHEMA} is only for editors, so add it to .gitignore instead of committing it. "
             "Regenerate it with `archlint schema --draft 7`"

@@ -107,11 +107,10 @@ def parse_output_file(context: click.Context, option: click.Parameter | None, fi
 
 
 def output_option(help_text: str = "Write to FILE instead of standard output.") -> Callable[[F], F]:
-    return click.option("--output", "-o", metavar="FILE", callback=parse_output_file, help=help_text)
-
-
-def force_option() -> Callable[[F], F]:
-    return click.option("--force", is_flag=True, help="Overwrite files even if they were written or edited by hand.")
+    """Return a decorator that adds --output and --force. Write the file with `archlint.cli.reports.put`."""
+    output = click.option("--output", "-o", metavar="FILE", callback=parse_output_file, help=help_text)
+    force = click.option("--force", is_flag=True, help="Overwrite files even if they were written or edited by hand.")
+    return lambda function: output(force(function))
 
 
 def color_option() -> Callable[[F], F]:

@@ -1,6 +1,8 @@
-"""Commands whose `--output` is a report: the file is absent until this run has written it whole.
+"""Writes the file of `--output`.
 
-Somebody may have committed a report. After a run that fails, a pipeline must not take it for the new one.
+A findings report of `check` or `gate` is absent until this run has written it whole: somebody may have committed one,
+and after a run that fails, a pipeline must not take it for the new one. Other commands use `put`, which leaves the old
+file until the new one is ready, and keeps a user's file.
 """
 
 from __future__ import annotations
@@ -9,12 +11,16 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 
 import click
 
-from archlint.cli.output import delete_old_report, options_for_terminal, to_file, to_stdout
-from archlint.cli.parameters import STANDARD_OUTPUT, Output, output_of, parse_output_file
+from archlint.cli.output import delete_old_report, options_for_terminal, to_stdout
+from archlint.cli.parameters import STANDARD_OUTPUT, Output, output_of
 from archlint.report import RenderOptions
 lazy from archlint.cli.overwrite_guard.inputs import is_input, reject_inputs
 lazy from archlint.cli.overwrite_guard.old_reports import reject_other_file
+lazy from archlint.cli.overwrite_guard.own_files import reject_user_file, write_answer
 lazy from archlint.report.analysis.encoding import as_json
+
+_UTF8_FORMATS = ("json", "json-schema", "yaml")
+"""The formats that don't use the terminal's encoding on standard output."""
 
 
 class ReportingCommand(click.Command):
@@ -29,19 +35,16 @@ class ReportingCommand(click.Command):
             self._delete_named_reports(original_args)
             raise
         if not (ctx.params.get("show_settings") or ctx.params.get("show_files")):
-            delete_old(report_files(ctx.params.get("outputs") or ctx.params.get("output")), ctx)
+            delete_old(report_files(ctx.params["outputs"]), ctx)
         return rest
 
     def _delete_named_reports(self, arguments: list[str]) -> None:
         """Delete the report files that the arguments name, even if the arguments are otherwise wrong."""
         lenient = click.Context(self, resilient_parsing=True, ignore_unknown_options=True, allow_extra_args=True)
         options, _, _ = self.make_parser(lenient).parse_args(arguments)
-        outputs = options.get("outputs") or options.get("output")
+        outputs = options.get("outputs")
         try:
-            if isinstance(outputs, list):
-                files = report_files(map(output_of, outputs))
-            else:
-                files = report_files(parse_output_file(lenient, None, outputs) if isinstance(outputs, str) else None)
+            files = report_files(map(output_of, outputs if isinstance(outputs, list) else ()))
         except click.BadParameter:
             return
         for file in files:
@@ -49,13 +52,33 @@ class ReportingCommand(click.Command):
                 delete_old_report(file)
 
 
-def put(text: str, output: str | None, *, json: bool = False) -> None:
-    """Write a report to the file of --output, or to standard output."""
-    if output is not None:
-        reject_inputs([output], click.get_current_context())
-        to_file(output, text)
+def put(text: str, output: str | None, format: str | None = None) -> None:
+    """Write a command's result to the file of --output, or to standard output. `format` defaults to that of --format.
+
+    Raises UsageError for an input of the run, and without --force for a file that a user wrote or edited.
+    """
+    context = click.get_current_context()
+    text_format = format or context.params["format"]
+    if output is None:
+        to_stdout(text, "utf-8" if text_format in _UTF8_FORMATS else None)
     else:
-        to_stdout(text, "utf-8" if json else None)
+        reject_inputs([output], context)
+        write_answer(output, text, _command_name(context), text_format, context.params["force"])
+
+
+def reject_output(output: str | None, text: str = "") -> None:
+    """Raise UsageError if `put` would. A command calls this before it changes any other file."""
+    if output is None:
+        return
+    context = click.get_current_context()
+    reject_inputs([output], context)
+    if not context.params["force"]:
+        reject_user_file(output, text, _command_name(context))
+
+
+def _command_name(context: click.Context) -> str:
+    """Return the name of the top-level command, such as `baseline` for `baseline check`."""
+    return context.find_root().invoked_subcommand or str(context.command.name)
 
 
 def put_answer[T](context: click.Context, kind: str, answer: T, as_text: Callable[[T, RenderOptions], str]) -> None:
@@ -63,7 +86,7 @@ def put_answer[T](context: click.Context, kind: str, answer: T, as_text: Callabl
     output = context.params["output"]
     color = context.params["color"]
     if context.params["format"] == "json":
-        put(as_json(kind, answer), output, json=True)
+        put(as_json(kind, answer), output)
     elif output is None:
         put(as_text(answer, options_for_terminal(color)), None)
     else:
@@ -85,8 +108,6 @@ def delete_old(files: Sequence[str], context: click.Context, configured: Mapping
         delete_old_report(file)
 
 
-def report_files(outputs: Iterable[Output] | str | None) -> list[str]:
+def report_files(outputs: Iterable[Output]) -> list[str]:
     """Return the files that the values of `--output` name, without standard output."""
-    if outputs is None or isinstance(outputs, str):
-        return [outputs] if outputs else []
     return [output.file for output in outputs if output.file != STANDARD_OUTPUT]

@@ -25,9 +25,9 @@ _SUFFIXES = {"2020-12": ".schema.json", "7": ".draft-07.schema.json"}
     help="JSON Schema version. Use 7 for editors.",
 )  # fmt: skip
 @output_option()
-def command(kind: str, draft: str, output: str | None) -> None:
+def command(kind: str, draft: str, output: str | None, **_: object) -> None:
     """Print the JSON Schema for manifests, or for another kind of file that archlint reads or writes."""
-    put(for_editors() if (kind, draft) == ("manifest", "7") else _read_schema(kind, draft), output, json=True)
+    put(for_editors() if (kind, draft) == ("manifest", "7") else _read_schema(kind, draft), output, "json-schema")
 
 
 def for_editors() -> str:

@@ -1,4 +1,4 @@
-"""A report is there only if this run has written it: an older one of its name, committed perhaps, is gone."""
+"""A findings report is there only if this run has written it: an older one, committed perhaps, is gone."""
 
 from __future__ import annotations
 
@@ -67,10 +67,6 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
         "check --profile lenient --output=json=old --output second",
         "check --output old --no-such-option",
         "check --output old --output second",
-        "baseline check --output old",
-        "baseline check --format xml -o old",
-        "drift archlint.yaml --against nothing compose.yaml -o old",
-        "drift archlint.yaml -o old",
     ],
 )
 def test_a_run_that_fails_leaves_no_old_report(command: str, archlint: Run) -> None:

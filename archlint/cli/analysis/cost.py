@@ -16,14 +16,14 @@ from archlint.cli.queries import (
     query_options,
     request_of,
 )
-from archlint.cli.reports import ReportingCommand, put_answer
+from archlint.cli.reports import put_answer
 lazy from archlint.queries.cost import cost, with_full_resources
 lazy from archlint.queries.headroom import headroom
 lazy from archlint.queries.severities import cost_severity
 lazy from archlint.report.analysis.cost_text import cost_text
 
 
-@click.command("cost", cls=ReportingCommand)
+@click.command("cost")
 @format_option("text", "json")
 @prices_option
 @gate_options("error: over budget; warning: over budget at full scale; info: a price is missing.")

@@ -8,7 +8,7 @@ from pathlib import Path
 import click
 
 from archlint.cli.output import to_stdout
-from archlint.cli.parameters import date_of, force_option, format_option, output_option
+from archlint.cli.parameters import date_of, format_option, output_option
 from archlint.cli.queries import prices_option
 from archlint.engine import exit_codes
 from archlint.files.boundary import reject_link_out
@@ -27,7 +27,6 @@ lazy from archlint.report.analysis.encoding import as_json
 @click.command("design")
 @click.argument("requirements", type=click.Path(exists=True, dir_okay=False))
 @output_option("Write the manifest to FILE, and the reasoning to standard output.")
-@force_option()
 @click.option("--alternatives", type=click.IntRange(0, 20), default=0, metavar="N", help="Show N alternative designs.")
 @format_option("manifest", "text", "json")
 @prices_option

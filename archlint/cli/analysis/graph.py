@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from archlint.cli.parameters import format_option, rules_option
 from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, open_workspace, query_options, request_of
-from archlint.cli.reports import ReportingCommand, put
+from archlint.cli.reports import put
 from archlint.cli.settings import RunSettings
 from archlint.common.phrases import did_you_mean
 from archlint.files.errors import UsageError
@@ -22,7 +22,7 @@ lazy from archlint.report.diagram.svg import svg
 lazy from archlint.report.diagram.text_formats import dot, mermaid
 
 
-@click.command("graph", cls=ReportingCommand)
+@click.command("graph")
 @click.option(
     "--by",
     type=click.Choice(("team", "zone", "none")),
@@ -58,7 +58,7 @@ def command(context: click.Context, /, by: Any, around: str | None, format: str,
         limits = headroom(workspace.analyses, request, MAX_MULTIPLE)
         drawn = with_usage_of_limits(drawn, limits)
         text = render_graph(replace(drawn, assumptions=workspace.assumptions), format)
-    put(text, output, json=format == "json")
+    put(text, output)
     return answer_exit_code(context, report, faults=limits.faults)
 
 

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from archlint.cli.parameters import format_option
 from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
-from archlint.cli.reports import ReportingCommand, put_answer
+from archlint.cli.reports import put_answer
 from archlint.engine.configuration.keys import FAIL_LEVELS
 lazy from archlint.queries.headroom import fits_declared_load, headroom, with_tried_values
 lazy from archlint.queries.severities import headroom_severity
@@ -41,7 +41,7 @@ def _parse_fail_on(text: str) -> str | float:
     return 1.0 if text in ("1", "1x") else _parse_factor(text)
 
 
-@click.command("headroom", cls=ReportingCommand)
+@click.command("headroom")
 @click.option(
     "--to",
     type=_parse_factor,

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from archlint.cli.parameters import format_option
 from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
-from archlint.cli.reports import ReportingCommand, put, put_answer
+from archlint.cli.reports import put, put_answer
 from archlint.common.phrases import counted, did_you_mean
 from archlint.files.errors import UsageError
 lazy from archlint.analysis.analyses import Analyses
@@ -38,7 +38,7 @@ def _join_with_commas(context: click.Context, option: click.Parameter, values: t
     return ",".join(values) or None
 
 
-@click.command("impact", cls=ReportingCommand)
+@click.command("impact")
 @click.option(
     "--of", metavar="NAME", help="Simulate a component's failure, or list the failures that take down a flow."
 )

@@ -9,9 +9,9 @@ from typing import Any
 import click
 
 from archlint.cli.output import show_notes, to_stderr, to_stdout, use_color
-from archlint.cli.parameters import STANDARD_OUTPUT, force_option, format_option
+from archlint.cli.parameters import STANDARD_OUTPUT, format_option
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options
-from archlint.cli.reports import ReportingCommand, put
+from archlint.cli.reports import put, reject_output
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
 lazy from archlint.cli.analysis.experiments import record, write
@@ -28,7 +28,7 @@ LEVELS = {"failed": "error", "stale": "warning", "never": "info"}
 """The severity of each state that --fail-on names."""
 
 
-@click.command("obligations", cls=ReportingCommand)
+@click.command("obligations")
 @query_options
 @gate_options(
     "`failed` (or `error`): a test failed. `stale` (or `warning`): also if the last test is too old. "
@@ -42,7 +42,6 @@ LEVELS = {"failed": "error", "stale": "warning", "never": "info"}
     help="Read test dates from a Chaos Toolkit journal or a k6 summary (repeatable).",
 )  # fmt: skip
 @click.option("--apply", "is_applied", is_flag=True, help="With --record, write the dates to the manifests.")
-@force_option()
 @format_option("text", "json")
 @click.pass_context
 def command(
@@ -67,6 +66,8 @@ def command(
     """
     _reject_wrong_options(folder, results, is_applied, fail_on)
     output = given["output"]
+    if is_applied or folder is not None:
+        reject_output(output)
     prints_report = by_hop or output is not None or format == "json" or (folder is None and not results)
     # Keep status messages off standard output when the report goes there.
     print_status = to_stderr if prints_report and output is None else to_stdout
@@ -82,7 +83,7 @@ def command(
     if folder is not None:
         print_status(write(folder, answer, workspace, force))
     if format == "json":
-        put(as_json(answer, today, workspace.assumptions, guarantees(workspace.analyses)), output, json=True)
+        put(as_json(answer, today, workspace.assumptions, guarantees(workspace.analyses)), output)
     elif prints_report:
         color = output is None and use_color(given["color"], sys.stdout, os.environ)
         required = guarantees(workspace.analyses)

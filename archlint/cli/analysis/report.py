@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from archlint.cli.parameters import rules_option
 from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, open_workspace, prices_option, query_options, request_of
-from archlint.cli.reports import ReportingCommand, put
+from archlint.cli.reports import put
 from archlint.cli.settings import RunSettings
 lazy from archlint.analysis.load.provenance import all_estimates
 lazy from archlint.engine.session import run
@@ -20,7 +20,7 @@ lazy from archlint.report.html.page import page
 lazy from archlint.report.links import with_links
 
 
-@click.command("report", cls=ReportingCommand)
+@click.command("report")
 @click.option("--baseline", metavar="FILE", help="Hide findings recorded in this baseline file.")
 @rules_option()
 @prices_option
@@ -42,5 +42,5 @@ def command(context: click.Context, /, output: str | None, **_: Any) -> int:
         shown = replace(report, assumptions=(*report.assumptions, *all_estimates(workspace.analyses.own_systems)))
         reviewed = review(workspace.analyses, with_unproven_joined(shown), request)
         text = page(reviewed, settings.fail_on)
-    put(text, output)
+    put(text, output, "html")
     return answer_exit_code(context, report, faults=reviewed.headroom.faults)

@@ -8,7 +8,7 @@ from typing import Any
 import click
 
 from archlint.cli.output import show_notes, to_stdout
-from archlint.cli.parameters import force_option, format_option
+from archlint.cli.parameters import format_option
 from archlint.cli.queries import manifests_of, open_workspace, query_options, request_of
 from archlint.cli.reports import put
 from archlint.cli.settings import RunSettings
@@ -31,7 +31,6 @@ MAX_LISTED_NAMES = 8
 @query_options
 @click.option("--of", "names", multiple=True, metavar="NAME", help="Show this component's full page (repeatable).")
 @format_option("markdown", "json")
-@force_option()
 @click.pass_context
 def command(context: click.Context, /, names: tuple[str, ...], format: str, force: bool, **given: Any) -> int:
     """Write an on-call runbook for each component: impact, diagnosis, safe actions, and what to avoid.
@@ -48,7 +47,7 @@ def command(context: click.Context, /, names: tuple[str, ...], format: str, forc
     _reject_unknown(names, answer, workspace.analyses)
     folder = given["output"]
     if format == "json":
-        put(as_json(answer, today), folder, json=True)
+        put(as_json(answer, today), folder)
     elif folder is None:
         put(as_markdown(answer, today, is_whole=bool(names)), None)
     else:

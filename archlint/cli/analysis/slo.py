@@ -12,7 +12,7 @@ from archlint.cli.output import show_notes
 from archlint.cli.parameters import format_option
 from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options
-from archlint.cli.reports import ReportingCommand, put, put_answer
+from archlint.cli.reports import put, put_answer
 from archlint.cli.settings import RunSettings
 from archlint.common.phrases import listed_names
 from archlint.files.errors import UsageError
@@ -29,7 +29,7 @@ lazy from archlint.report.analysis.slo_text import slo_text
 lazy from archlint.system.elements import Flow
 
 
-@click.command("slo", cls=ReportingCommand)
+@click.command("slo")
 @click.option("--of", metavar="FLOW", help="Show only this flow, or this service's SLO.")
 @click.option("--thorough", is_flag=True, help="In a large system, also analyse low-risk flows in full (slower).")
 @format_option("text", "json", "openslo", "prometheus")

@@ -42,7 +42,7 @@ def is_input(file: str, parameters: Mapping[str, Any]) -> bool:
         DEFAULT_FILE in names
         or _is_among(file, _files_in_parameters(parameters))
         or _holds_a_manifest(file)
-        or ("source" in parameters and _is_deployment_file(file))
+        or ("source" in parameters and _is_deployment_file(file, parameters.get("format")))
     )
 
 
@@ -75,15 +75,27 @@ def _configured_inputs(context: click.Context) -> list[str]:
 def _holds_a_manifest(file: str) -> bool:
     """Return whether a YAML file has a line `archlint: <version>`."""
     # A manifest that is named on the command line can have any name.
+    return re.search(r"^archlint: *\d", _yaml_text(file), re.MULTILINE) is not None
+
+
+def _yaml_text(file: str) -> str:
+    """Return the text of a YAML file; empty for any other file, or one that can't be read."""
     if not file.endswith((".yaml", ".yml")):
-        return False
+        return ""
     with suppress(OSError), open(file, "rb") as stream:
-        content = stream.read(READ_AT_MOST)
-        return re.search(r"^archlint: *\d", decode_lossy(content), re.MULTILINE) is not None
-    return False
+        return decode_lossy(stream.read(READ_AT_MOST))
+    return ""
 
 
-def _is_deployment_file(file: str) -> bool:
+def _is_deployment_file(file: str, output_format: str | None) -> bool:
     """Return whether an importer recognises the file."""
+    # OpenSLO documents look like Kubernetes objects, but `slo` must be able to replace them.
+    if output_format == "openslo" and _holds_only_openslo(file):
+        return False
     # Such files are found in folders, so no parameter names them.
     return source_of(Path(file)) is not None
+
+
+def _holds_only_openslo(file: str) -> bool:
+    api_groups = re.findall(r"^apiVersion:\W*([\w.]+)", _yaml_text(file), re.MULTILINE)
+    return set(api_groups) == {"openslo"}

@@ -1,4 +1,4 @@
-"""Files that archlint makes for people to keep: a runbook, experiments, a designed or a drafted manifest."""
+"""Writes generated files with archlint's mark, and never over the work of a user, unless forced."""
 
 from __future__ import annotations
 
@@ -8,8 +8,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from enum import Enum
 
-from archlint.cli.output import is_stream, show_notes, to_files
+from archlint.cli.output import is_stream, show_notes, to_file, to_files
 from archlint.cli.overwrite_guard.marks import checksum, mark_of, marked
+from archlint.cli.overwrite_guard.unmarked import is_earlier_output
 from archlint.files.boundary import reject_link_out, root_of
 from archlint.files.discovery import READ_AT_MOST
 from archlint.files.errors import UsageError
@@ -20,6 +21,9 @@ INDEX = "README.md"
 MAX_LISTED_FILES = 3
 _INDEXED_ENDINGS = (".md", ".json", ".js")
 """Endings of the files that an index lists."""
+_FORMATS_BY_ENDING = {".md": "markdown", ".json": "json", ".js": "javascript", ".yaml": "yaml"}
+_ANSWER = " -o"
+"""Follows the command in the mark of an answer. Answers may replace each other, but no manifest or file of a folder."""
 
 
 class Author(Enum):
@@ -34,6 +38,24 @@ class Author(Enum):
     def is_user(self) -> bool:
         """Return whether a person wrote or edited the file."""
         return self in (Author.EDITOR, Author.OTHER)
+
+
+def write_answer(path: str, text: str, command: str, format: str, force: bool) -> None:
+    """Write what a command would print to a file, with archlint's mark. Raises UsageError for a user's file."""
+    if is_stream(path):
+        to_file(path, text)
+    elif _is_step_summary(path):
+        to_file(path, _read_text(path) + text)
+    else:
+        if not force:
+            reject_user_file(path, text, command)
+        to_file(path, marked(text, command + _ANSWER, format))
+
+
+def reject_user_file(path: str, text: str, command: str) -> None:
+    """Raise UsageError if `write_answer` would replace a file that a user wrote or edited."""
+    if not _is_step_summary(path):
+        _reject_user_files({path: author_of(path, command + _ANSWER, text)})
 
 
 def write_manifest(path: str, text: str, command: str, inputs: Iterable[str], force: bool) -> None:
@@ -108,7 +130,7 @@ class GeneratedFolder:
     def _with_mark(self, name: str, text: str) -> str:
         """Return a file's text with archlint's mark. The mark of the index also names the manifests."""
         sources = [path.replace(os.sep, "/") for path in self._manifests] if name == INDEX else []
-        return marked(text, self.command, name, sources)
+        return marked(text, self.command, _FORMATS_BY_ENDING[os.path.splitext(name)[1]], sources)
 
     def _reject_other_manifests(self) -> None:
         """Raise UsageError if the folder's index was written from a manifest that this run does not read."""
@@ -134,30 +156,42 @@ class GeneratedFolder:
             yield f"{path} is out of date and no longer in the index; delete it unless you need it"
 
 
-def author_of(path: str, command: str, new_text: str | None = None) -> Author:
+def author_of(path: str, command: str, new_text: str = "") -> Author:
     """Return who wrote the file: archlint or a person.
 
-    A file without a mark counts as unedited if it equals `new_text`.
+    A file without a mark counts as unedited if it equals `new_text`, or is an earlier answer in JSON or HTML.
     """
-    text = _read_text(path)
+    text = _read_text(path, len(new_text))
     if not text.strip():
         return Author.NOBODY
     mark = mark_of(text)
-    if new_text is not None and checksum(text) == checksum(new_text):
+    is_own_mark = mark is not None and _may_replace(command, mark.command)
+    if mark is not None and is_own_mark and mark.is_intact:
         return Author.ARCHLINT
-    if mark is None or mark.command != command:
-        return Author.OTHER
-    return Author.ARCHLINT if mark.is_intact else Author.EDITOR
+    if new_text and checksum(text) == checksum(new_text):
+        return Author.ARCHLINT
+    if mark is None and command.endswith(_ANSWER) and is_earlier_output(text, new_text):
+        return Author.ARCHLINT
+    return Author.EDITOR if is_own_mark else Author.OTHER
 
 
-def _read_text(path: str) -> str:
+def _may_replace(command: str, earlier_command: str) -> bool:
+    return command == earlier_command or (command.endswith(_ANSWER) and earlier_command.endswith(_ANSWER))
+
+
+def _is_step_summary(path: str) -> bool:
+    """Return whether the path is the summary of a GitHub Actions step, to which each program appends its part."""
+    return path == os.environ.get("GITHUB_STEP_SUMMARY")
+
+
+def _read_text(path: str, expected_size: int = 0) -> str:
     """Return a file's text; empty if there is no file. A file that is not read in full will count as a user's."""
     reject_link_out(path)
     if is_stream(path) or not os.path.isfile(path):
         return ""
     try:
         with open(path, "rb") as stream:
-            content = stream.read(4 * READ_AT_MOST)
+            content = stream.read(4 * max(READ_AT_MOST, expected_size))
     except OSError as error:
         return str(error)
     return decode_lossy(content)

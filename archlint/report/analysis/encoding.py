@@ -116,6 +116,7 @@ def _document_schema(kind: str, record: type) -> dict[str, Any]:
     schema = _record_schema(record)
     tool = {"type": "object", "required": ["name", "version"], "properties": {"name": {"const": "archlint"}}}
     schema["properties"] = {"version": {"const": 1}, "kind": {"const": kind}, "tool": tool, **schema["properties"]}
+    schema["properties"]["x-archlint"] = {"type": "string", "description": "The checksum of a file that `-o` wrote."}
     schema["required"] = ["version", "kind", "tool", *schema["required"]]
     return schema
 

@@ -68,11 +68,13 @@ REFUSED = [
     "import compose . --format json -o compose.yaml",
     "init",
     "export -o archlint.yaml",
+    "export -o archlint.toml --force",
     "export -o notes.md",
     "export -o other/blog.yaml",
     "baseline write --baseline notes.md",
     "baseline write --baseline package.json",
     "baseline write --baseline -",
+    "baseline write -o notes.md",
     "check --from compose . -o compose.yaml",
     "check -o compose.yaml",
     "gate -o compose.yaml",
@@ -117,11 +119,12 @@ def test_a_refusal_changes_nothing(command, archlint):
 
 @pytest.mark.parametrize("command", REPORTS)
 def test_a_report_replaces_only_the_file_that_is_named(command, archlint):
+    force = () if command == "check" else ("--force",)
     for name in ("archlint.yaml", "other/blog.yaml", "archlint.toml"):
-        assert archlint(*command.split(), "-o", name).code == 2
+        assert archlint(*command.split(), "-o", name, *force).code == 2
     assert files() == BY_HAND
     shown = archlint(*command.split(), "-o", "-")
-    assert archlint(*command.split(), "-o", "notes.md").code == shown.code
+    assert archlint(*command.split(), "-o", "notes.md", *force).code == shown.code
     after = files()
     after.pop(".archlint-baseline.json", None)
     assert shown.out
@@ -137,7 +140,7 @@ def test_a_dash_is_standard_output_and_no_name_is_a_slip(command, archlint):
 
 
 def test_a_report_needs_no_configuration(archlint):
-    assert archlint("slo", "--isolated", "-o", "notes.md").code == 0
+    assert archlint("slo", "--isolated", "-o", "slo.txt").code == 0
 
 
 def test_a_further_report_can_go_to_standard_output(archlint):

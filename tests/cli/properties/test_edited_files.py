@@ -256,11 +256,7 @@ MAY_WRITE = {
     "cli/output.py": "replaces files for all commands",
     "cli/editing/writing.py": "saves edits",
     "cli/editing/lsp.py": "standard output",
-    "cli/baseline.py": "a report",
-    "cli/check.py": "a report",
-    "cli/drift.py": "a report",
-    "cli/reports.py": "a report",
-    "cli/export.py": "a generated file",
+    "cli/check.py": "a findings report",
     "cli/overwrite_guard/own_files.py": "generated files",
     "cli/init.py": "new files",
     "files/disk_cache.py": "the cache",
@@ -279,7 +275,7 @@ WRITING_MODE = re.compile(r"""\b(?:fd)?open\((?:.*, )?(?:mode=)?"(?:[wax][bt+]*|
 
 
 def test_only_listed_modules_write_files():
-    """A command that edits a user's file must call `save_edits`."""
+    """A command that edits a user's file must call `save_edits`, and one with `--output` must call `put`."""
     package = ROOT / "archlint"
     sources = {file.relative_to(package).as_posix(): file.read_text(encoding="utf-8") for file in package.rglob("*.py")}
     writers = {name for name, source in sources.items() if WRITING_CALL.search(source) or WRITING_MODE.search(source)}
