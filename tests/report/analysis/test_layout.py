@@ -62,7 +62,8 @@ def test_colour_follows_the_option_and_the_environment(command: tuple[str, ...],
     assert run(*command, FORCE_COLOR="1") == coloured
     assert run(*command, FORCE_COLOR="1", NO_COLOR="1") == plain
     run(*command, "-o", str(tmp_path / "out.txt"), FORCE_COLOR="1")
-    assert (tmp_path / "out.txt").read_text("utf-8") == run(*command, COLUMNS="100")
+    saved, _, _ = (tmp_path / "out.txt").read_text("utf-8").rpartition("\nWritten by archlint")
+    assert saved == run(*command, COLUMNS="100")
 
 
 @each_command
