@@ -16,7 +16,7 @@ from archlint.analysis.values import Known
 from archlint.checks.findings.counts import edit_count
 from archlint.checks.fixes.alternatives import quoted_on_each
 from archlint.fix import joined, named_edit
-from archlint.plugin import Component, Consume, Fix, Remedy, edit, given, implied_edit, show, stated
+from archlint.plugin import Component, Consume, Fix, Remedy, edit, given, implied_edit, quoted_edit, show, stated
 lazy from archlint.checks.fixes.partition_counts import enough_partitions
 
 
@@ -48,6 +48,16 @@ def scale_to(service: Component, count: int) -> Remedy:
     if stated(service.spec, "replicas.max") is not None:
         return "Raise " + named_edit("replicas.max", count, service, of=service.label)
     return "Run " + edit_instances(service, "replicas", count, "replicas") + f" of '{service.label}'"
+
+
+def run_at_least(service: Component, count: int) -> Remedy:
+    """Return the instruction to keep `count` replicas running at any load, without a period."""
+    maximum = stated(service.spec, "replicas.max")
+    if maximum is None:
+        return "Run " + edit_instances(service, "replicas", count, "replicas") + f" of '{service.label}'"
+    # Autoscaling adds replicas too late for a loss.
+    bounds = quoted_edit(f"replicas: {{min: {count}, max: {max(count, maximum)}}}")
+    return f"Run {count} replicas of '{service.label}' (" + bounds + ")"
 
 
 def edit_instances(component: Component, field: str, count: int, noun: str = "") -> Fix:

@@ -24,9 +24,10 @@ from archlint.analysis.technology import served_at
 from archlint.analysis.timing.latency import Latencies
 from archlint.analysis.usage.capacities import Amounts, capacity_usages, limit_shares
 from archlint.analysis.usage.consumers import consumer_usage
-from archlint.analysis.usage.resources import held_by_requests
+from archlint.analysis.usage.resources import has_mixed_work, held_by_requests
 from archlint.analysis.values import lower_bound_sum
 from archlint.system.elements import Cache, Call, Caller, Component, Consume, Publish, Service, given
+lazy from archlint.analysis.usage.shared_replicas import shared_usage, work_of
 
 type _Node = Consume | Call | Publish | tuple[Component, str | None]
 """A message, a call or publish, or a request to a component with its kind of access."""
@@ -85,6 +86,7 @@ def drain(consume: Consume, capacity: Capacity, latencies: Latencies, *, at_peak
 
     limits: list[tuple[Component, Limit]] = []
     limits += ((topic, _message_limit(limit, consume, work, amounts)) for limit in capacity.limits_of(topic))
+    limits += ((consume.consumer, limit) for limit in _shared_replicas(consume, load, arriving, at_peak=at_peak))
     for component in needed_by_all:
         held = _held_resources(component, work, load, latencies)
         own = (
@@ -103,6 +105,28 @@ def drain(consume: Consume, capacity: Capacity, latencies: Latencies, *, at_peak
             rate = allowed_rate
             limited_by = component
     return Drain(arriving, rate, best_rate, limited_by)
+
+
+def _shared_replicas(consume: Consume, load: Load, arriving: float, *, at_peak: bool) -> Iterator[Limit]:
+    """Yield the limit of the replicas that the consumer shares with requests or other topics, at full scale."""
+    service = consume.consumer
+    if not isinstance(service, Service) or not has_mixed_work(service, load) or len(sharing(consume)) > 1:
+        return
+    usage = shared_usage(service, load)
+    work = {part.source: part for part in work_of(service, load)}
+    if usage is None or consume not in work:
+        return
+    replicas = usage.serving if usage.growth is None else usage.growth.size.most
+    costs = work.pop(consume).per_unit / replicas
+    others = sum(part.at_peak if at_peak else part.per_unit * _mean_rate(part.source, load) for part in work.values())
+    counted = min(arriving, most_handled(consume))
+    yield Limit(others / replicas + costs * counted, costs, is_firm=not usage.basis.assumes)
+
+
+def _mean_rate(source: Service | Consume, load: Load) -> float:
+    if isinstance(source, Service):
+        return load.mean_at_least(source)
+    return load.mean_of_topic_at_least(given(source.topic))
 
 
 def _rate_within(limit: Limit, counted: float) -> float:

@@ -22,12 +22,13 @@ SHARED = "replicas"
 class Work(Struct, frozen=True):
     """The replicas that a service's requests, or the messages of one `consumes` entry, keep fully busy.
 
-    `sustained` is lower than `at_peak` if messages may wait.
+    `sustained` is lower than `at_peak` if messages may wait. One request or message per second takes `per_unit`.
     """
 
     source: Service | Consume
     at_peak: float
     sustained: float
+    per_unit: float
     assumes: str = ""
 
 
@@ -46,7 +47,7 @@ def _work_of_requests(service: Service, load: Load) -> Work | None:
     if load.only_consumes(service) or not isinstance(rate, Known) or not rate.value:
         return None
     busy = load.at_least(service) / rate.value
-    return Work(service, busy, busy)
+    return Work(service, busy, busy, per_unit=1 / rate.value)
 
 
 def _work_of_messages(consume: Consume, replicas: int, load: Load) -> Work | None:
@@ -70,7 +71,9 @@ def _work_of_messages(consume: Consume, replicas: int, load: Load) -> Work | Non
             "If not, set `processing.mean` and `capacity.concurrency`"
         )
     handled = min(group.peak, group.if_even.limit)  # further messages wait in the topic
-    return Work(consume, handled * replicas_per_message, group.demand * replicas_per_message, assumes)
+    return Work(
+        consume, handled * replicas_per_message, group.demand * replicas_per_message, replicas_per_message, assumes
+    )
 
 
 def shared_usage(service: Component, load: Load) -> Usage | None:

@@ -216,7 +216,8 @@ def _basis_notes(curve: UsageCurve, start: Multiple, name: str, sweep: Sweep) ->
         counted = f"the {show(usage.running, 'replicas')} of today's peak"
         if curve.loss:
             counted = f"{show(usage.serving)} of {counted}, before autoscaling"
-        yield f"Usage of the pools and workers of '{name}' counts {counted}"
+        subject = "The sum" if usage.resource == "replicas" else f"Usage of the pools and workers of '{name}'"
+        yield f"{subject} counts {counted}"
 
 
 def _amount_of_each(usage: Usage) -> str:

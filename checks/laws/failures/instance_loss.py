@@ -15,8 +15,8 @@ from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.resources import Shortage, after_loss, may_lack_spare_instance, shortages, usages
 from archlint.analysis.usage.survivors import LARGEST_ZONE, ONE_INSTANCE
 from archlint.checks.findings.nominal_exposure import nominal_evidence
-from archlint.checks.fixes.replica_counts import consumers_for_replicas, edit_instances
-from archlint.fix import manual_step, named_edit
+from archlint.checks.fixes.replica_counts import consumers_for_replicas, edit_instances, run_at_least
+from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -277,7 +277,7 @@ def _run_more(component: Component, shortage: Shortage, resources: list[Usage], 
     ]
     count = _count_with_spare(worst, per_instance_usages)
     if worst.multiple < 1:
-        return "Raise " + named_edit("replicas.min", count, component, of=component.label)
+        return run_at_least(component, count)
     if not has_fixed_count:
         return manual_step(f"Run {count} {field} of '{component.label}' at peak")
     return _raise_fixed_count(component, field, count, worst.serving, per_instance_usages, analyses)

@@ -14,7 +14,7 @@ from archlint.analysis.load.instances import measured_rate, placement, possible_
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.resources import growth_of, shortages
 from archlint.analysis.usage.survivors import LARGEST_ZONE, ONE_INSTANCE, Scenario, ZonesDown
-from archlint.checks.fixes.replica_counts import edit_instances
+from archlint.checks.fixes.replica_counts import run_at_least
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -29,7 +29,6 @@ from archlint.plugin import (
     Trait,
     check,
     need,
-    quoted_edit,
     show,
     stated,
 )
@@ -220,13 +219,8 @@ def _zone_loss_remedy(loss: ZoneLoss) -> Remedy:
     count = replace(loss, offered=loss.offered / NEAR).needed
     if count is None:
         return f"Spread '{name}' evenly across more `zones`, so it can handle peak load with one zone down."
-    maximum = stated(loss.service.spec, "replicas.max")
-    advice = "Run " + edit_instances(loss.service, "replicas", count, "replicas") + f" of '{name}'"
-    if maximum is not None:
-        # Autoscaling adds replicas too late for a lost zone.
-        bounds = quoted_edit(f"replicas: {{min: {count}, max: {max(count, maximum)}}}")
-        advice = f"Run {count} replicas of '{name}' (" + bounds + ")"
-    return advice + f" to leave headroom{' at peak' if loss.multiple == 1 else ''} when a zone fails."
+    at_peak = " at peak" if loss.multiple == 1 else ""
+    return run_at_least(loss.service, count) + f" to leave headroom{at_peak} when a zone fails."
 
 
 def _autoscaling_note(loss: ZoneLoss) -> str:

@@ -17,6 +17,7 @@ from archlint.checks.fixes.replica_counts import (
     count_that_leaves,
     edit_instances,
     partitions_for_survivors,
+    run_at_least,
     run_consumers,
 )
 from archlint.checks.laws.failures.instance_loss import is_left_to_utilisation, severity_of_shortage
@@ -143,6 +144,10 @@ def _shortage_finding(component: Component, shortage: Shortage, analyses: Analys
     writes_note = f". Writes also use {show(usage.taken, 'fraction')} of each node" if usage.taken else ""
     busiest = f", but the busiest has {show(usage.busiest_share, 'fraction')} of the load" if usage.is_uneven else ""
     resource = _RESOURCE_NOUNS.get(usage.resource, usage.resource)
+    instances = show(usage.serving, "instances")
+    left = f"{show(usage.limit, usage.unit)} ({instances} x {show(usage.each, usage.unit)}{busiest})"
+    if usage.resource == "replicas":
+        left = instances
     return Finding(
         at=usage.element,
         field=usage.field,
@@ -150,9 +155,7 @@ def _shortage_finding(component: Component, shortage: Shortage, analyses: Analys
         summary=f"'{component.label}' is short of {resource} if a zone fails",
         message=(
             f"'{component.label}' {_describe_demand(usage)}. If its largest zone fails, "
-            f"the remaining capacity is {show(usage.limit, usage.unit)} "
-            f"({show(usage.serving, 'instances')} x {show(usage.each, usage.unit)}{busiest})"
-            f"{writes_note}"
+            f"the remaining capacity is {left}{writes_note}"
         ),
         exposure=usage_for_exposure.used,
         evidence=(
@@ -220,6 +223,8 @@ def _advise_more_replicas(component: Component, usage: Usage) -> Remedy:
     count = count_that_leaves(component, busy_instances)
     if count is None:
         return f"Run enough instances that {at_least(busy_instances).text} remain with one zone down"
+    if usage.growth is not None:
+        return run_at_least(component, count)
     return "Run " + edit_instances(component, "replicas", count, "replicas") + f" of '{component.label}'"
 
 

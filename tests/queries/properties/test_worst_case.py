@@ -220,3 +220,10 @@ def test_connections_count_the_consumers_that_the_load_starts(ask, peak, fails):
 def test_no_fix_leaves_too_few_consumers(ask, peak, is_advised):
     report = ask(CONSUMER % ("per_instance: 100/s", peak), "check", "--select=LAW022", "--format=full").out
     assert ("`replicas.max`" in report) == is_advised
+
+
+def test_a_backlog_drains_with_what_requests_leave(ask):
+    """Requests leave one replica, or 200/s. With 100/s arriving, a minute's backlog takes another minute."""
+    manifest = mixed("concurrency: 10, service_time: 50ms", "processing: 50ms", 100)
+    (backlog,) = json.loads(ask(manifest, "impact", "--down=web", "--format=json").out)["messages"]
+    assert backlog["catch_up"] == pytest.approx(60)
