@@ -22,6 +22,7 @@ TODAY = "2026-12-26"
 DATABASE_PATH = "datastores.db."
 THEN = " > "
 """Separates the instructions in a value of `FixThenFailover`."""
+COMPARE = "find the most up-to-date standby"
 _FAILOVER_COMMANDS = ("compare", "promote")
 
 
@@ -205,16 +206,21 @@ class Advice(NamedTuple):
 
 
 class RunbookStep(NamedTuple):
-    """Identifies a step on the runbook page of `db`."""
+    """Identifies a step on the runbook page of `db`. Its text includes the first steps that follow it."""
 
     kind: str
 
     def read(self, manifest: Path, options: str = "") -> PrintedAdvice:
         [page] = _ask(manifest, f"runbook --of db {options}")["pages"]
-        for step in page["steps"]:
+        for index, step in enumerate(page["steps"]):
             if step["kind"] == self.kind and step["command"]:
-                return PrintedAdvice(step["afterwards"], {"command": step["command"]})
+                later = [later for later in page["steps"][index + 1 :] if later["is_first"]]
+                return PrintedAdvice(_text_of([step, *later]), {"command": step["command"]})
         raise LabError(f"the runbook of {manifest.name} has no {self.kind} command")
+
+
+def _text_of(steps: Sequence[Any]) -> str:
+    return " ".join(f"{step['do']}. {step['target']}. {step['afterwards']}." for step in steps)
 
 
 def _overrides(values: Values) -> str:
@@ -248,9 +254,9 @@ class FixThenFailover(NamedTuple):
         precautions = " ".join(precaution["text"] for precaution in self.fix.precautions(manifest))
         [page] = _ask(manifest, f"runbook --of db {_overrides(fix.values)}")["pages"]
         steps = [step for step in page["steps"] if step["is_first"]]
-        runbook = " ".join(f"{step['do']}. {step['target']}. {step['afterwards']}." for step in steps)
-        commands = [step["command"] for step in steps if step["command"]]
-        if len(commands) != len(_FAILOVER_COMMANDS):
+        runbook = _text_of(steps)
+        commands = [step["command"] for step in steps if COMPARE in step["do"] or step["kind"] == "failover"]
+        if len(commands) != len(_FAILOVER_COMMANDS) or not all(commands):
             raise LabError(f"the runbook of {manifest.name} lacks a command to compare or to promote the standbys")
         instructions = {"fix": self._printed_in(precautions), "failover": self._printed_in(runbook)}
         values = {**fix.values, **instructions, **dict(zip(_FAILOVER_COMMANDS, commands, strict=True))}

@@ -31,8 +31,8 @@ WorkloadKind = Literal["StatefulSet", "Deployment", "DaemonSet"]
 Zero = Literal["default", "unlimited"]
 Carrier = Literal["store", "cache", "broker", "topic", "publish", "consume", "service", "call"]
 StepName = Literal[
-    "rollback", "scale", "autoscale", "logs", "restart", "run", "role", "position", "failover", "test-failover",
-    "restore",
+    "rollback", "scale", "autoscale", "logs", "restart", "run", "role", "stop", "position", "unblock", "catch-up",
+    "failover", "repoint", "verify", "rebuild", "reload", "test-failover", "restore",
 ]  # fmt: skip
 
 LIMIT_KINDS: tuple[str, ...] = get_args(LimitKind)
@@ -337,7 +337,7 @@ class Fit(NamedTuple):
 
     The manifest must show that `condition` holds. It must set no version outside `versions`, and none of `not_for`:
     names of technologies, modes, tiers, replication modes, `elsewhere` for a failover to another component or region,
-    `standby` for a store with one, or `one-node`. The component must offer what the command `needs`.
+    `standby` for a store with one, `one-node`, or `container`. The component must offer what the command `needs`.
     """
 
     condition: Condition = Condition()

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.operations.platforms import offers, platform_has, platform_of
 from archlint.analysis.orchestration import PLATFORMS, is_platform
+from archlint.analysis.replication.awaited_copies import uses_patroni
 from archlint.analysis.replication.members import replication_mode
 from archlint.analysis.settings.stated_settings import StatedSettings
 from archlint.analysis.technology import known_technology, running, runs, technology_of, tier_of
@@ -202,6 +203,8 @@ class Commands:
             "standby" if _has_standby(self._component) else None,
             replication_mode(self._component),
             "one-node" if stated(self._component.spec, "nodes") == 1 else None,
+            "container" if platform_has(self._component, "containers") else None,
+            "patroni" if uses_patroni(self._component) else None,
         }
 
     def _fill(self, template: str, count: int = 0, current: int = 0) -> str:

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import groupby
 from typing import Literal
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from archlint.analysis.operations.outage_timeline import Timeline
 from archlint.common.phrases import listed, listed_names
@@ -46,20 +48,32 @@ def ordered_actions(
     fallbacks: list[Action] = []
     for component, own_steps in steps.items():
         kind: Literal["wait"] | None = "wait" if component in automatic else None
+        shown = _with_one_step_after_promotion(own_steps)
         actions = [
             Action(step.do, component.label, tuple(_caveats(component, step, trials)), step.risks_data, kind)
-            for step in own_steps
+            for step in shown
         ]
         # Nobody on call can restore a provider or speed up an automatic failover.
         if kind or isinstance(component, External):
             count = 0
         else:
-            count = 1 + max((index for index, step in enumerate(own_steps) if step.kind == "failover"), default=0)
+            count = 1 + max((index for index, step in enumerate(shown) if step.procedure == "failover"), default=0)
         restoring += actions[:count]
         fallbacks += actions[count:]
     saving = (Action(pause, risks_data=True, kind="pause") for pause in pauses)
     fallbacks.sort(key=lambda action: action.kind == "wait")
     return [*saving, *restoring, *containment, *fallbacks]
+
+
+def _with_one_step_after_promotion(steps: Sequence[RecoveryStep]) -> list[RecoveryStep]:
+    """Return the steps, with those that follow a promotion joined into one. Only the runbook has their details."""
+    shown: list[RecoveryStep] = []
+    for follows_promotion, group in groupby(steps, key=lambda step: step.follows_promotion):
+        run = list(group)
+        if follows_promotion:
+            run = [replace(run[0], do="; ".join(step.do for step in run))]
+        shown += run
+    return shown
 
 
 def _caveats(component: Component, step: RecoveryStep, trials: OverrideTrials | None) -> Iterator[str]:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from archlint.analysis.availability.lost_writes import rpo_of, standby_of
 from archlint.analysis.formulas.quorums import majority
 from archlint.analysis.geography.gravity import Geography
@@ -30,6 +32,7 @@ from archlint.plugin import (
 lazy from archlint.checks.fixes.spare_replicas import edit_copies
 
 _PRIMARY_AND_TWO_STANDBYS = 3
+_MAX_STEM_LENGTH = 50  # PostgreSQL truncates an `application_name` to 63 bytes
 
 
 def needs_two_standbys(store: Component) -> bool:
@@ -60,12 +63,22 @@ def wait_for_either_standby(store: Component) -> str:
     if uses_patroni(store):  # it writes `synchronous_standby_names` itself
         return f"{advice} with Patroni's `synchronous_mode` in strict mode"
     if runs(store, "postgresql"):
-        return (
-            f"{advice} with `ANY 1` in each node's `synchronous_standby_names`, or your failover manager's equivalent"
-        )
+        value = f"ANY 1 ({', '.join(_node_names(store))})"
+        return f"{advice} with `{value}` in each node's `synchronous_standby_names`, or your failover manager's equivalent"
     if fields_to_keep_waiting(store):
         return f"{advice}, with the longest semi-synchronous timeout"
     return advice
+
+
+def _node_names(store: Component) -> list[str]:
+    """Return a name for the primary and each standby that PostgreSQL accepts without quotes."""
+    stem = re.sub(r"[^a-z0-9]+", "_", store.name.lower())[:_MAX_STEM_LENGTH].strip("_")
+    if not stem[:1].isalpha():
+        stem = f"node{stem}"
+    if stem[-1].isdigit():
+        stem += "_"
+    count = max(_PRIMARY_AND_TWO_STANDBYS, replication_of(store).most_copies or 0)
+    return [f"{stem}{number}" for number in range(1, count + 1)]
 
 
 def advise_synchronous_writes(store: Component) -> Remedy:

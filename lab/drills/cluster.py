@@ -13,8 +13,10 @@ from lab.drills.writers import Writers
 from lab.servers import Server, Servers
 
 STOP = "stop the old primary so"
-COMPARE = "find the most up-to-date standby"
 PROMOTE = "promote the most up-to-date standby"
+REPOINT_STANDBYS = "repoint the other standbys"
+REPOINT_CLIENTS = "repoint clients"
+REBUILD = "rebuild the old primary as a standby"
 
 _STALLED_LINKS = (1, 1, 2)
 """For each failover. With both links stalled, commits are waiting for a standby when the old primary stops."""

@@ -10,8 +10,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any, ClassVar
 
-from lab.claims import Values
-from lab.drills.cluster import COMPARE, PROMOTE, STOP, Cluster
+from lab.claims import COMPARE, Values
+from lab.drills.cluster import PROMOTE, REBUILD, REPOINT_CLIENTS, REPOINT_STANDBYS, STOP, Cluster
 from lab.drills.writers import HUNG_AFTER, Writers
 from lab.nodes.mysql import MARIADB, MYSQL, Node
 from lab.servers import HOST, Servers, happens_within, program, wait_until
@@ -54,19 +54,26 @@ class SemiSyncCluster(Cluster[Node]):
         output = standby.run(self.printed["compare"]).replace("Master", "Source").replace("Slave", "Replica")
         return dict(re.findall(r"(\w+): (.*)", output))
 
-    def position(self, standby: Node) -> tuple[str, int]:
-        status = self._status(standby)
-        return status["Source_Log_File"], int(status["Read_Source_Log_Pos"])
-
-    def _has_applied_relay_log(self) -> bool:
-        applied = self._status(self.successor)["Exec_Source_Log_Pos"]
+    def _final_position(self, standby: Node) -> tuple[Any, ...] | None:
+        """Return how much a standby has applied, or None while that may still rise."""
+        applied = self._status(standby)["Exec_Source_Log_Pos"]
         time.sleep(1)
-        status = self._status(self.successor)
-        has_stopped_rising = status["Exec_Source_Log_Pos"] == applied
-        return has_stopped_rising and "has read all relay log" in status["Replica_SQL_Running_State"]
+        status = self._status(standby)
+        if status["Exec_Source_Log_Pos"] != applied or "has read all relay log" not in status["Replica_SQL_Running_State"]:
+            return None
+        return status["Relay_Source_Log_File"], int(applied)
+
+    def position(self, standby: Node) -> tuple[Any, ...]:
+        if self.old_primary.server.process.poll() is None:  # no position is final while the old primary runs
+            return standby.received()
+        self._await_relay_log(standby)
+        return self._final_position(standby) or ()
+
+    def _await_relay_log(self, standby: Node) -> None:
+        wait_until(lambda: self._final_position(standby) is not None, "the standby to apply its relay log")
 
     def run_promotion(self) -> None:
-        wait_until(self._has_applied_relay_log, "the standby to apply its relay log")
+        self._await_relay_log(self.successor)
         self.successor.run(self.printed["promote"])
 
     def save(self, node: Node, settings: Mapping[str, str]) -> None:
@@ -113,9 +120,8 @@ class SemiSyncCluster(Cluster[Node]):
     def check_clients(self) -> None:
         wait_until(lambda: self._counted_replicas() == len(self.standbys), "every replica to count")
 
-    def repoint_clients_once_a_replica_counts(self) -> None:
+    def await_a_replica(self) -> None:
         happens_within(HUNG_AFTER, self._counted_replicas)  # otherwise the clients hang, which is the damage
-        self.repoint_clients()
 
     def enable_on_primary(self) -> None:
         self.save(self.primary, {f"rpl_semi_sync_{self.SOURCE}_enabled": "ON"})
@@ -136,9 +142,10 @@ class SemiSyncCluster(Cluster[Node]):
         KILL: kill_old_primary,
         COMPARE: Cluster.compare,
         PROMOTE: Cluster.promote,
-        "Repoint the other standbys": Cluster.repoint_standbys,
-        "Only repoint clients once": repoint_clients_once_a_replica_counts,
-        "rebuilt as a read-only standby": rebuild_old_primary,
+        REPOINT_STANDBYS: Cluster.repoint_standbys,
+        "check that the standbys replicate": await_a_replica,
+        REPOINT_CLIENTS: Cluster.repoint_clients,
+        REBUILD: rebuild_old_primary,
     }
 
 
@@ -175,8 +182,8 @@ class MySQLClusterWithoutGTIDs(MySQLCluster):
             self.rebuild(standby)
 
     INSTRUCTIONS: ClassVar[Instructions] = {
-        **{phrase: act for phrase, act in MySQLCluster.INSTRUCTIONS.items() if phrase != "Repoint the other standbys"},
-        "rebuild them if GTIDs are off": rebuild_standbys,
+        **{phrase: act for phrase, act in MySQLCluster.INSTRUCTIONS.items() if phrase != REPOINT_STANDBYS},
+        "Rebuild them instead if GTIDs are off": rebuild_standbys,
     }
 
 
@@ -188,6 +195,10 @@ class MariaDBCluster(SemiSyncCluster):
 
     def dump_command(self) -> tuple[str, ...]:
         return "mariadb-dump", "--master-data", "--gtid"
+
+    def _final_position(self, standby: Node) -> tuple[Any, ...] | None:
+        [(sequence, final)] = re.findall(r"(\d*)\t([01])", standby.run(self.printed["compare"]))
+        return (int(sequence or 0),) if final == "1" else None
 
     def new_node(self) -> Node:
         node = super().new_node()

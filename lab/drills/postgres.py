@@ -7,8 +7,8 @@ from collections.abc import Callable, Mapping
 from functools import partial
 from typing import Any, ClassVar
 
-from lab.claims import Values
-from lab.drills.cluster import COMPARE, PROMOTE, STOP, Cluster
+from lab.claims import COMPARE, Values
+from lab.drills.cluster import PROMOTE, REBUILD, REPOINT_CLIENTS, REPOINT_STANDBYS, STOP, Cluster
 from lab.drills.writers import Writers
 from lab.nodes.postgres import Node, StockNode, any_of, empty
 from lab.servers import HOST, Servers, wait_until
@@ -37,8 +37,8 @@ class PostgresCluster(Cluster[Node]):
 
     def position(self, standby: Node) -> tuple[int, ...]:
         output = self.servers.run_on_standby(self.printed["compare"], *standby.address)
-        [halves] = re.findall(r"([0-9A-F]+)/([0-9A-F]+)", output)
-        return tuple(int(half, 16) for half in halves)
+        [position] = re.findall(r"(\d+) \| [tf]", output)
+        return (int(position),)
 
     def run_promotion(self) -> None:
         self.servers.run_on_standby(self.printed["promote"], *self.successor.address)
@@ -87,7 +87,7 @@ class PostgresCluster(Cluster[Node]):
         STOP: stop_old_primary,
         COMPARE: Cluster.compare,
         PROMOTE: Cluster.promote,
-        "Repoint primary_conninfo": Cluster.repoint_standbys,
-        "then clients": Cluster.repoint_clients,
-        "rebuilt as a standby, under its own name": rebuild_old_primary,
+        REPOINT_STANDBYS: Cluster.repoint_standbys,
+        REPOINT_CLIENTS: Cluster.repoint_clients,
+        REBUILD: rebuild_old_primary,
     }

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from lab.claims import THEN, Advice, FixThenFailover, Values
-from lab.drills.cluster import COMPARE, STOP
+from lab.claims import COMPARE, THEN, Advice, FixThenFailover, Values
+from lab.drills.cluster import STOP
 from lab.drills.mysql import (
     CHECK_CLIENTS,
     KILL,

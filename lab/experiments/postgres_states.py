@@ -87,7 +87,7 @@ STATES = (
         finding=None,
         unsafe=partial(promote_then_restart, command=PROMOTE, repoint=False),
         advised=lambda servers, advised: promote_then_restart(servers, advised["command"], repoint=True),
-        steps=("primary_conninfo on the other standbys",),
+        steps=("repoint the other standbys",),
     ),
     EndState(
         "49",

@@ -1,5 +1,6 @@
 """Tests against real programs: `make test-real`. Without its program, a test is skipped and says which one."""
 
+import contextlib
 import json
 import os
 import shutil
@@ -10,6 +11,7 @@ import pytest
 import yaml
 
 from archlint.cli.main import main
+from tests.support.processes import Processes
 
 os.environ.setdefault("GOGC", "400")  # promtool spends a third of its time on collecting garbage
 
@@ -24,6 +26,12 @@ def program():
         return shutil.which(name, path=os.pathsep.join(folders)) or pytest.skip(f"{name} is not installed")
 
     return find
+
+
+@pytest.fixture
+def processes():
+    with contextlib.closing(Processes()) as started:
+        yield started
 
 
 @pytest.fixture

@@ -15,8 +15,9 @@ type Platform = str
 """A name in the first column of `platforms.tsv`, which also explains the traits."""
 
 PlatformTrait = Literal[
-    "commands", "incomplete", "instances", "pods", "scales-to-zero", "scraped", "self-healing", "stops-zones"
-]
+    "commands", "containers", "incomplete", "instances", "pods", "scales-to-zero", "scraped", "self-healing",
+    "stops-zones",
+]  # fmt: skip
 
 _TRAITS = {platform: traits.split() for platform, _, traits in rows_of("platforms.tsv")}
 

@@ -261,6 +261,7 @@ settings:
 behaviours:
   - {does: has-a-change-log, source: {title: "Debezium documentation: Source connectors", url: "https://github.com/debezium/debezium/blob/00b80a74a0bc8e9f6d28f0244b4e1f3308ecc719/documentation/modules/ROOT/pages/connectors/index.adoc", year: 2026}}
   - {does: lets-each-node-vote, condition: {mode: galera}, source: {title: "MariaDB documentation: Understanding quorum, monitoring, and recovery", url: "https://mariadb.com/docs/galera-cluster/high-availability/understanding-quorum-monitoring-and-recovery", year: 2026}}
+  - {does: discards-its-relay-log, note: with GTIDs, source: {title: "MariaDB 10.11, as its server answers", year: 2027}}
   - {does: has-one-leader, source: {title: "MariaDB Connector/C: Replication and binlog API", url: "https://github.com/MariaDB/mariadb-connector-c/wiki/binlog_api", year: 2026}}
   - {does: locks-rows, note: with InnoDB, source: {title: "MariaDB documentation: FOR UPDATE", url: "https://mariadb.com/docs/server/reference/sql-statements/data-manipulation/selecting-data/for-update", year: 2026}}
   - {does: has-connection-poolers, source: {title: "ProxySQL README", url: "https://github.com/sysown/proxysql/blob/HEAD/README.md", year: 2026}}
@@ -289,6 +290,18 @@ signals:
   - {shows: queries at work, query: 'max(mysql_global_status_threads_running{$exporter})', above: 50, source: *exporter}
   - {shows: replication lag, query: 'max(mysql_slave_status_seconds_behind_master{$exporter})', above: 1, of: rpo, unit: s, source: *exporter}
 actions:
+  - when: commits hang
+    do: check whether they wait for a semi-synchronous standby, and reconnect one if they do
+    command: >-
+      mariadb -h $host -e "SHOW GLOBAL STATUS WHERE Variable_name RLIKE 'semi_sync_.*_(clients|wait_sessions)'"
+    target: the primary. They do if wait_sessions stays above 0. A stalled standby still counts in clients. On each standby, run STOP SLAVE IO_THREAD and START SLAVE IO_THREAD while its SQL thread runs, and check its replication status for errors. Only turn off semi-synchronous replication as a last resort, because commits are then acknowledged without a standby, and a failover can lose them
+    cost: none
+    undo: not needed
+    condition: {mode: replication}
+    versions: ">=10.5"
+    not_for: [async, one-node]
+    needs: shell
+    source: &client {title: "MariaDB 10.11, as its server answers", year: 2026}
   - when: it is slow or running out of connections
     do: list the longest-running queries
     command: >-
@@ -298,7 +311,7 @@ actions:
     cost: none
     undo: not needed
     versions: ">=10.5"
-    source: &client {title: "MariaDB 10.11, as its server answers", year: 2026}
+    source: *client
   - when: a listed SELECT has been running for minutes and isn't waiting for a lock
     do: kill that query
     command: mariadb -h $host -e "KILL QUERY SESSION_ID"
@@ -314,24 +327,90 @@ commands:
     target: the address that clients write to
     versions: ">=10.5"
     source: *client
+  - step: stop
+    command: mariadb-admin -h OLD_PRIMARY shutdown
+    target: if it still answers
+    condition: {mode: replication}
+    versions: ">=10.5"
+    not_for: [container, operated]
+    source: *client
   - step: position
-    command: mariadb -h STANDBY --vertical -e "SHOW SLAVE STATUS"
-    target: each standby. The most up-to-date one has the highest Master_Log_File and Read_Master_Log_Pos. Wait for its Exec_Master_Log_Pos to catch up, or to stop rising in the state "has read all relay log", because the last transaction may be incomplete. Don't restart a standby or its replication first, because that can discard its relay log
+    command: >-
+      mariadb -h STANDBY -e "SELECT @@gtid_slave_pos AS position, COALESCE(MIN(state RLIKE
+      'read all relay log|work from SQL thread'), 0) AS final FROM information_schema.processlist
+      WHERE command IN ('Slave_SQL', 'Slave_worker')"
+    target: each standby. Repeat until final is 1 on all of them, then take the position with the highest last number. Don't restart a standby or its replication, because with GTIDs that discards its relay log, including acknowledged writes that it hasn't applied
     condition: {mode: replication}
     versions: ">=10.5"
     source: *client
+  - step: unblock
+    command: mariadb -h STANDBY --vertical -e "SHOW SLAVE STATUS"
+    target: that standby. Resume a suspended process (kill -CONT), and end sessions that hold locks. If Slave_SQL_Running is No, fix any Last_SQL_Error and run START SLAVE SQL_THREAD. That discards its relay log if Slave_IO_Running is also No, so copy its relay log files first
+    condition: {mode: replication}
+    versions: ">=10.5"
+    source: *client
+  - step: catch-up
+    command: >-
+      gtid=$(mariadb -h STANDBY -Ne 'STOP SLAVE; SELECT @@gtid_slave_pos') && mariadb-binlog --start-position="$gtid"
+      BINLOG_FILES | mariadb -h STANDBY --binary-mode
+    target: the most up-to-date standby. Run the command only once, on the old primary's host, without starting that server. BINLOG_FILES are its binary logs, such as DATA_DIR/mysql-bin.[0-9]*. Needs mariadb-binlog 10.8 or later
+    condition: {mode: replication}
+    versions: ">=10.8"
+    source: *client
   - step: failover
     command: mariadb -h STANDBY -e "STOP SLAVE; RESET SLAVE ALL; SET GLOBAL read_only = OFF"
-    afterwards: remove read_only from its configuration and startup arguments, or it rejects writes after a restart. If replication is semi-synchronous, turn on rpl_semi_sync_master_enabled there. Repoint the other standbys with MASTER_USE_GTID = slave_pos, or rebuild them if they have got ahead of the new primary, or if it ran without log_slave_updates. Then repoint clients. Keep the old primary stopped until it is rebuilt as a read-only standby
     target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log
+    afterwards: remove read_only from its configuration and startup arguments, or it rejects writes after a restart. If replication is semi-synchronous, turn on rpl_semi_sync_master_enabled there
     condition: {mode: replication}
     versions: ">=10.5"
     not_for: [semi-sync]
     source: *client
   - step: failover
     command: mariadb -h STANDBY -e "STOP SLAVE; RESET SLAVE ALL; SET GLOBAL rpl_semi_sync_master_enabled = ON; SET GLOBAL read_only = OFF"
-    afterwards: add rpl_semi_sync_master_enabled to its configuration, and remove read_only from there and its startup arguments, or a restart reverts them. Repoint the other standbys with MASTER_USE_GTID = slave_pos, or rebuild them if they have got ahead of the new primary, or if it ran without log_slave_updates. Only repoint clients once Rpl_semi_sync_master_clients is at least 1, or their commits block. Keep the old primary stopped until it is rebuilt as a read-only standby, with the same settings but rpl_semi_sync_master_enabled off
     target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log
+    afterwards: add rpl_semi_sync_master_enabled to its configuration, and remove read_only from there and its startup arguments, or a restart reverts them
     condition: {mode: replication}
     versions: ">=10.5"
+    source: *client
+  - step: repoint
+    command: >-
+      mariadb -h STANDBY -e "STOP SLAVE; CHANGE MASTER TO MASTER_HOST = 'NEW_PRIMARY', MASTER_PORT = NEW_PORT,
+      MASTER_USE_GTID = slave_pos; START SLAVE"
+    target: each other standby. It keeps its user and password. If the new primary ran without log_slave_updates, rebuild them instead, or they may silently lack rows
+    condition: {mode: replication}
+    versions: ">=10.5"
+    source: *client
+  - step: verify
+    command: >-
+      mariadb -h NEW_PRIMARY -e "SHOW SLAVE HOSTS; SHOW GLOBAL STATUS WHERE Variable_name RLIKE
+      'semi_sync_master_(status|clients)'"
+    target: the new primary. With semi-synchronous replication, Rpl_semi_sync_master_status must be ON, and commits hang until Rpl_semi_sync_master_clients is at least 1
+    condition: {mode: replication}
+    versions: ">=10.5"
+    not_for: [async]
+    source: *client
+  - step: verify
+    command: mariadb -h NEW_PRIMARY -e "SHOW SLAVE HOSTS"
+    target: the new primary. It must list each standby
+    condition: {mode: replication}
+    versions: ">=10.5"
+    source: *client
+  - step: rebuild
+    command: mv DATA_DIR SAVED_DIR && mariadb-install-db --user=mysql --skip-test-db --datadir=DATA_DIR
+    target: its host, as root, while it is stopped. SAVED_DIR is a new path. Also move any binary and relay logs that are outside DATA_DIR
+    afterwards: configure it like the other standbys, with read_only on and rpl_semi_sync_master_enabled off, but keep its server_id. Then start it
+    condition: {mode: replication}
+    versions: ">=10.5"
+    not_for: [container, operated]
+    source: *client
+  - step: reload
+    command: >-
+      (mariadb-dump -h NEW_PRIMARY --all-databases --single-transaction --master-data --gtid --routines --events
+      --flush-privileges && echo "CHANGE MASTER TO MASTER_HOST = 'NEW_PRIMARY', MASTER_PORT = NEW_PORT, MASTER_USER = 'REPL_USER',
+      MASTER_PASSWORD = 'REPL_PASSWORD', MASTER_USE_GTID = slave_pos; START SLAVE;") | mariadb -S SOCKET_FILE
+      --init-command='SET sql_log_bin = 0'
+    target: the same host, as root. SOCKET_FILE is the empty server's socket
+    condition: {mode: replication}
+    versions: ">=10.5"
+    not_for: [container, operated]
     source: *client

@@ -413,6 +413,17 @@ signals:
   - {shows: queries at work, query: 'max(mysql_global_status_threads_running{$exporter})', above: 50, source: *exporter}
   - {shows: replication lag, query: 'max(mysql_slave_status_seconds_behind_master{$exporter} or mysql_slave_status_seconds_behind_source{$exporter})', above: 1, of: rpo, unit: s, needs: nodes, source: *exporter}
 actions:
+  - when: commits hang
+    do: check whether they wait for a semi-synchronous standby, and reconnect one if they do
+    command: >-
+      mysql -h $host -e "SHOW GLOBAL STATUS WHERE Variable_name RLIKE 'semi_sync_.*_(clients|wait_sessions)'"
+    target: the primary. They do if wait_sessions stays above 0. A stalled standby still counts in clients. On each standby, run STOP REPLICA IO_THREAD and START REPLICA IO_THREAD (SLAVE before 8.0.22), and check its replication status for errors. Only turn off semi-synchronous replication as a last resort, because commits are then acknowledged without a standby, and a failover can lose them
+    cost: none
+    undo: not needed
+    condition: {mode: replication}
+    not_for: [async, one-node]
+    needs: shell
+    source: &server {title: "MySQL 9.6 and MariaDB 10.11, as their servers answer", year: 2026}
   - when: it is slow or running out of connections
     do: list the longest-running queries
     command: >-
@@ -434,42 +445,125 @@ commands:
   - step: role
     command: mysql -h $host -e "SELECT NOT @@read_only AS accepts_writes"
     target: the address that clients write to
-    source: &server {title: "MySQL 9.6 and MariaDB 10.11, as their servers answer", year: 2026}
-  - step: position
-    command: mysql -h STANDBY --vertical -e "SHOW REPLICA STATUS"
-    target: each standby. The most up-to-date one has the highest Source_Log_File and Read_Source_Log_Pos. Wait for its Exec_Source_Log_Pos to catch up, or to stop rising in the state "has read all relay log", because the last transaction may be incomplete. Don't restart a standby first, because that can discard its relay log
-    condition: {mode: replication, versions: ">=8.0.22"}
     source: *server
-  - step: failover
-    command: mysql -h STANDBY -e "STOP REPLICA; RESET REPLICA ALL; SET PERSIST super_read_only = OFF; SET PERSIST read_only = OFF"
-    afterwards: the persisted values override its configuration file, so persist super_read_only = ON if it becomes a standby again. If replication is semi-synchronous, turn on rpl_semi_sync_source_enabled there. Repoint the other standbys with SOURCE_AUTO_POSITION = 1, or rebuild them if GTIDs are off or they have got ahead of the new primary. Then repoint clients. Keep the old primary stopped until it is rebuilt as a read-only standby
-    target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log
-    condition: {mode: replication, versions: ">=8.0.22"}
-    not_for: [semi-sync]
+  - step: stop
+    command: pkill -KILL -F PID_FILE
+    target: on its host, once neither systemd nor mysqld_safe can restart it
+    condition: {mode: replication}
+    not_for: [async, container, operated]
     source: *server
-  - step: failover
-    command: mysql -h STANDBY -e "STOP REPLICA; RESET REPLICA ALL; SET PERSIST rpl_semi_sync_source_enabled = ON; SET PERSIST super_read_only = OFF; SET PERSIST read_only = OFF"
-    afterwards: the persisted values override its configuration file, so revert them if it becomes a standby again. Repoint the other standbys with SOURCE_AUTO_POSITION = 1, or rebuild them if GTIDs are off or they have got ahead of the new primary. Only repoint clients once Rpl_semi_sync_source_clients is at least 1, or their commits block. Keep the old primary stopped until it is rebuilt as a read-only standby, with the same plugins and settings but rpl_semi_sync_source_enabled off
-    target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log. With the older semisync_master plugin, the variable is rpl_semi_sync_master_enabled
-    condition: {mode: replication, versions: ">=8.0.26"}
+  - step: stop
+    command: mysqladmin -h OLD_PRIMARY shutdown
+    target: if it still answers
+    condition: {mode: replication}
+    not_for: [container, operated]
     source: *server
+  # The old syntax needs a version that shows it. Without a version, the commands are those of supported releases.
   - step: position
     command: mysql -h STANDBY --vertical -e "SHOW SLAVE STATUS"
-    target: each standby. The most up-to-date one has the highest Master_Log_File and Read_Master_Log_Pos. Wait for its Exec_Master_Log_Pos to catch up, or to stop rising in the state "has read all relay log", because the last transaction may be incomplete. Don't restart a standby first, because that can discard its relay log
+    target: each standby. Repeat until its state is "has read all relay log" and Exec_Master_Log_Pos has stopped rising, then take the highest Relay_Master_Log_File and Exec_Master_Log_Pos. Don't restart a standby, because with relay_log_recovery that discards its relay log
     condition: {mode: replication, versions: "<8.1"}
+    source: *server
+  - step: position
+    command: mysql -h STANDBY --vertical -e "SHOW REPLICA STATUS"
+    target: each standby. Repeat until its state is "has read all relay log" and Exec_Source_Log_Pos has stopped rising, then take the highest Relay_Source_Log_File and Exec_Source_Log_Pos. Don't restart a standby, because with relay_log_recovery that discards its relay log
+    condition: {mode: replication}
+    versions: ">=8.0.22"
+    source: *server
+  - step: unblock
+    command: mysql -h STANDBY -e "START SLAVE SQL_THREAD"
+    target: that standby. Resume a suspended process (kill -CONT), and end sessions that hold locks. The command starts a stopped SQL thread, which Last_SQL_Error may explain
+    condition: {mode: replication, versions: "<8.1"}
+    source: *server
+  - step: unblock
+    command: mysql -h STANDBY -e "START REPLICA SQL_THREAD"
+    target: that standby. Resume a suspended process (kill -CONT), and end sessions that hold locks. The command starts a stopped SQL thread, which Last_SQL_Error may explain
+    condition: {mode: replication}
+    versions: ">=8.0.22"
+    source: *server
+  # The first statement fails without GTIDs, where each transaction would be applied again.
+  - step: catch-up
+    command: >-
+      mysql -h STANDBY -e "DO WAIT_FOR_EXECUTED_GTID_SET(@@global.gtid_executed); STOP REPLICA; SET GLOBAL super_read_only = OFF"
+      && mysqlbinlog BINLOG_FILES | mysql -h STANDBY --binary-mode
+    target: the most up-to-date standby, which skips the GTIDs that it has. Run the command on the old primary's host, without starting that server. BINLOG_FILES are its latest binary logs, oldest first. If GTIDs are off, the command fails and changes nothing
+    condition: {mode: replication}
+    versions: ">=8.0.22"
     source: *server
   - step: failover
     command: mysql -h STANDBY -e "STOP SLAVE; RESET SLAVE ALL; SET GLOBAL read_only = OFF"
-    afterwards: remove read_only and super_read_only from its configuration, startup arguments and any persisted variables, or it rejects writes after a restart. If replication is semi-synchronous, turn on rpl_semi_sync_master_enabled there. Repoint the other standbys with MASTER_AUTO_POSITION = 1, or rebuild them if GTIDs are off or they have got ahead of the new primary. Then repoint clients. Keep the old primary stopped until it is rebuilt as a read-only standby
     target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log
+    afterwards: remove read_only and super_read_only from its configuration, startup arguments and any persisted variables, or it rejects writes after a restart. If replication is semi-synchronous, turn on rpl_semi_sync_master_enabled there
     condition: {mode: replication, versions: "<8.1"}
     not_for: [semi-sync]
     source: *server
   - step: failover
     command: mysql -h STANDBY -e "STOP SLAVE; RESET SLAVE ALL; SET GLOBAL rpl_semi_sync_master_enabled = ON; SET GLOBAL read_only = OFF"
-    afterwards: add rpl_semi_sync_master_enabled to its configuration, and remove read_only and super_read_only from there, its startup arguments and any persisted variables, or a restart reverts them. Repoint the other standbys with MASTER_AUTO_POSITION = 1, or rebuild them if GTIDs are off or they have got ahead of the new primary. Only repoint clients once Rpl_semi_sync_master_clients is at least 1, or their commits block. Keep the old primary stopped until it is rebuilt as a read-only standby, with the same plugins and settings but rpl_semi_sync_master_enabled off
     target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log
+    afterwards: add rpl_semi_sync_master_enabled to its configuration, and remove read_only and super_read_only from there, its startup arguments and any persisted variables, or a restart reverts them
     condition: {mode: replication, versions: "<8.0.26"}
+    source: *server
+  - step: failover
+    command: mysql -h STANDBY -e "STOP REPLICA; RESET REPLICA ALL; SET PERSIST super_read_only = OFF; SET PERSIST read_only = OFF"
+    target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log. Needs MySQL 8.0.22 or later
+    afterwards: the persisted values override its configuration file, so persist super_read_only = ON if it becomes a standby again. If replication is semi-synchronous, turn on rpl_semi_sync_source_enabled there
+    condition: {mode: replication}
+    versions: ">=8.0.22"
+    not_for: [semi-sync]
+    source: *server
+  - step: failover
+    command: mysql -h STANDBY -e "STOP REPLICA; RESET REPLICA ALL; SET PERSIST rpl_semi_sync_source_enabled = ON; SET PERSIST super_read_only = OFF; SET PERSIST read_only = OFF"
+    target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log. Needs MySQL 8.0.26 or later. With the older semisync_master plugin, the variable is rpl_semi_sync_master_enabled
+    afterwards: the persisted values override its configuration file, so revert them if it becomes a standby again
+    condition: {mode: replication}
+    versions: ">=8.0.26"
+    source: *server
+  - step: repoint
+    command: >-
+      mysql -h STANDBY -e "STOP SLAVE; CHANGE MASTER TO MASTER_HOST = 'NEW_PRIMARY', MASTER_PORT = NEW_PORT,
+      MASTER_AUTO_POSITION = 1; START SLAVE"
+    target: each other standby. It keeps its user and password. Rebuild them instead if GTIDs are off, or if the new primary ran without log_slave_updates
+    condition: {mode: replication, versions: "<8.1"}
+    source: *server
+  - step: repoint
+    command: >-
+      mysql -h STANDBY -e "STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'NEW_PRIMARY', SOURCE_PORT = NEW_PORT,
+      SOURCE_AUTO_POSITION = 1; START REPLICA"
+    target: each other standby. It keeps its user and password. Rebuild them instead if GTIDs are off
+    condition: {mode: replication}
+    versions: ">=8.0.23"
+    source: *server
+  - step: verify
+    command: >-
+      mysql -h NEW_PRIMARY -e "SELECT host FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%';
+      SHOW GLOBAL STATUS WHERE Variable_name RLIKE 'semi_sync_(source|master)_(status|clients)'"
+    target: the new primary. With semi-synchronous replication, the status must be ON, and commits hang until clients is at least 1
+    condition: {mode: replication}
+    not_for: [async]
+    source: *server
+  - step: verify
+    command: mysql -h NEW_PRIMARY -e "SELECT host FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'"
+    target: the new primary. It must list each standby
+    condition: {mode: replication}
+    source: *server
+  - step: rebuild
+    command: mv DATA_DIR SAVED_DIR && mysqld --no-defaults --initialize-insecure --user=mysql --datadir=DATA_DIR
+    target: its host, as root, while it is stopped. SAVED_DIR is a new path. Also move any binary and relay logs that are outside DATA_DIR
+    afterwards: its persisted variables and installed plugins are gone, so put those of a standby in its configuration file. Keep its server_id, set read_only but not super_read_only, and leave the semi-synchronous source side off. Then start it
+    condition: {mode: replication}
+    versions: ">=8.0.26"
+    not_for: [container, operated]
+    source: *server
+  - step: reload
+    command: >-
+      (echo "CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'NEW_PRIMARY', SOURCE_PORT = NEW_PORT, SOURCE_USER = 'REPL_USER',
+      SOURCE_PASSWORD = 'REPL_PASSWORD', SOURCE_SSL = 1; SET sql_log_bin = 0;" && mysqldump -h NEW_PRIMARY --all-databases
+      --single-transaction --source-data --routines --events --flush-privileges && echo "SET PERSIST super_read_only = ON;
+      CHANGE REPLICATION SOURCE TO SOURCE_AUTO_POSITION = 1; START REPLICA;") | mysql -S SOCKET_FILE -u root --skip-password
+    target: the same host. SOCKET_FILE is the empty server's socket, where root has no password until the dump is loaded. If GTIDs are off, set SOURCE_AUTO_POSITION = 0
+    condition: {mode: replication}
+    versions: ">=8.0.26"
+    not_for: [container, operated]
     source: *server
 
 not_restored:
@@ -497,6 +591,7 @@ behaviours:
   - {does: has-a-change-log, source: {title: "Debezium documentation: Source connectors", url: "https://github.com/debezium/debezium/blob/00b80a74a0bc8e9f6d28f0244b4e1f3308ecc719/documentation/modules/ROOT/pages/connectors/index.adoc", year: 2026}}
   - {does: lets-each-node-vote, condition: {mode: group-replication}, source: {title: "MySQL manual: Group Replication, fault-tolerance", url: "https://dev.mysql.com/doc/refman/en/group-replication-fault-tolerance.html", year: 2026}}
   - {does: acknowledges-on-shutdown, condition: {mode: replication}, note: with semi-synchronous replication, source: {title: "MySQL source: semisync_source.cc, commitTrx", url: "https://github.com/mysql/mysql-server/blob/1527e8b8292b9bc576026e52c27feec29cd06b00/plugin/semisync/semisync_source.cc", year: 2026}}
+  - {does: discards-its-relay-log, note: with relay_log_recovery, source: *server}
   - {does: has-one-leader, source: {title: "MySQL 9.7 manual: Replication", url: "https://dev.mysql.com/doc/refman/9.7/en/replication.html", year: 2026}}
   - {does: locks-rows, note: with InnoDB, source: {title: "MariaDB documentation: FOR UPDATE", url: "https://mariadb.com/docs/server/reference/sql-statements/data-manipulation/selecting-data/for-update", year: 2026}}
   - {does: upgrades-in-steps, source: {title: "Amazon RDS user guide: Upgrading the MySQL DB engine", url: "https://github.com/awsdocs/amazon-rds-user-guide/blob/54bfadefdf15/doc_source/USER_UpgradeDBInstance.MySQL.md", year: 2023}}

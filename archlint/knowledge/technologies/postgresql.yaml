@@ -359,7 +359,7 @@ guarantees:
     key: synchronous_standby_names
     default: "none"
     kept_by: ["*"]
-    remedy: Run two standbys, and on every node set `synchronous_standby_names` to `ANY 1` of all node names. With only one standby, its failure blocks all commits.
+    remedy: Run two standbys, and on every node set `synchronous_standby_names` to a list of all node names, such as `ANY 1 (db1, db2, db3)`. With only one standby, its failure blocks all commits.
     otherwise: commits don't wait for a standby, so a failover loses the latest ones
     source: {title: "PostgreSQL 16 documentation: Write-ahead log settings", url: "https://www.postgresql.org/docs/16/runtime-config-wal.html", year: 2024}
   # Patroni's strict mode, wherever a manifest shows that Patroni or a similar failover manager runs the server.
@@ -439,13 +439,13 @@ actions:
       psql -h $host -d postgres -c "SELECT count(*) AS waiting_commits, (SELECT count(*) FROM pg_stat_replication
       WHERE state = 'streaming' AND sync_state IN ('sync', 'quorum')) AS synchronous_standbys FROM pg_stat_activity
       WHERE wait_event = 'SyncRep'"
-    target: the primary. A stalled standby still counts until wal_sender_timeout. Don't cancel or terminate a commit that waits in SyncRep, because that commits it without a standby, and the next failover can lose it
+    target: the primary. A stalled standby still counts until wal_sender_timeout. Don't cancel or terminate a commit that waits in SyncRep, because that commits it without a standby, and the next failover can lose it. Emptying synchronous_standby_names does that to every commit, so it is the last resort
     cost: none
     undo: not needed
     versions: ">=10"
     not_for: [async, one-node]
     needs: shell
-    source: {title: "PostgreSQL 15 and 18, as their servers answer", year: 2027}
+    source: &servers {title: "PostgreSQL 15 and 18, as their servers answer", year: 2027}
   - when: queries are blocked or connections are running out
     do: list the sessions that block others or are idle in a transaction
     command: >-
@@ -484,19 +484,70 @@ commands:
     command: psql -h $host -d postgres -c "SELECT NOT pg_is_in_recovery() AS accepts_writes"
     target: the address that clients write to
     source: *signalling
+  - step: stop
+    command: pg_ctl -D DATA_DIR stop -m fast -t 10 || pg_ctl -D DATA_DIR stop -m immediate
+    target: on its host, as postgres (Debian has pg_ctl in /usr/lib/postgresql)
+    not_for: &not_on_own_hosts [container, patroni, repmgr, stolon, citus, neon, cloudnativepg, cloudnative-pg, cnpg, crunchy-postgres, operated]
+    source: *servers
+  # The startup process only waits for WAL once it has replayed all that it has. The names of these waits changed in 13.
   - step: position
-    command: psql -h STANDBY -d postgres -c "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) AS position"
-    target: each standby. The most up-to-date one has the highest WAL position
+    command: >-
+      psql -h STANDBY -d postgres -c "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0' AS position,
+      coalesce(wait_event ~ 'RecoveryWal|RetrieveRetry', false) AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')
+      AS final FROM pg_stat_activity WHERE backend_type = 'startup'"
+    target: each standby, as a superuser. Repeat until final is t on all of them, then take the highest position. A restarted standby understates its position, or refuses connections, until it has replayed its WAL
     versions: ">=10"
-    not_for: &promoted_by_others [patroni, repmgr, stolon, citus, neon, cloudnativepg, cloudnative-pg, cnpg, crunchy-postgres]
-    source: *signalling
+    not_for: &promoted_by_others [patroni, repmgr, stolon, citus, neon, cloudnativepg, cloudnative-pg, cnpg, crunchy-postgres, operated]
+    source: *servers
+  - step: unblock
+    command: >-
+      psql -h STANDBY -d postgres -c "ALTER SYSTEM SET recovery_min_apply_delay = 0" -c "SELECT pg_reload_conf(),
+      pg_wal_replay_resume()"
+    target: that standby. The command ends a replay delay or pause. A cut connection takes a minute to time out. If final stays f, check that the old primary has stopped. Then resume the standby's suspended processes (kill -CONT), or restart it, which keeps its WAL
+    versions: ">=12"
+    not_for: *promoted_by_others
+    source: *servers
   - step: failover
     command: psql -h STANDBY -d postgres -c "SELECT pg_promote()"
-    afterwards: check that no startup script recreates standby.signal or clones the old primary again. If replication is synchronous, check that it has synchronous_standby_names before clients connect, or the next failover loses commits. Repoint primary_conninfo on the other standbys, because synchronous commits block until one connects, and then clients. Each standby must keep its application_name, and needs any replication slot recreated. Rebuild one that has got ahead of the new primary, because it can't follow. Keep the old primary stopped until it is rebuilt as a standby, under its own name
-    target: the most up-to-date standby, unless Patroni or an operator manages it
-    condition: {versions: ">=12"}
+    afterwards: check that it returned t, and that no startup script recreates standby.signal or clones the old primary again
+    target: the standby with the highest position, on PostgreSQL 12 or later, unless Patroni or an operator manages it
+    versions: ">=12"
     not_for: *promoted_by_others
     source: *signalling
+  - step: repoint
+    command: >-
+      psql -h STANDBY -d postgres -XAtc "SELECT format('ALTER SYSTEM SET primary_conninfo = %L',
+      regexp_replace(current_setting('primary_conninfo'), '(^| )(host|hostaddr|port)=[^ ]+', '', 'g') ||
+      ' host=NEW_PRIMARY port=NEW_PORT')" | psql -h STANDBY -d postgres -f - -c "SELECT pg_reload_conf()"
+    target: each other standby, right away. The command keeps its user, password and application_name. If primary_conninfo is a URI, edit it by hand instead
+    afterwards: if it has a primary_slot_name, create that slot on the new primary with pg_create_physical_replication_slot. On PostgreSQL 12, restart the standby
+    versions: ">=12"
+    not_for: *promoted_by_others
+    source: *servers
+  - step: verify
+    command: >-
+      psql -h NEW_PRIMARY -d postgres -c "SHOW synchronous_standby_names" -c "SELECT application_name, state, sync_state
+      FROM pg_stat_replication"
+    target: the new primary. Synchronous commits hang until a standby is streaming with a sync_state of quorum or sync
+    afterwards: if replication should be synchronous but a standby is async, list all node names in synchronous_standby_names on every node, and reload. Otherwise the next failover can lose writes
+    versions: ">=12"
+    not_for: [async, patroni, repmgr, stolon, citus, neon, cloudnativepg, cloudnative-pg, cnpg, crunchy-postgres, operated]
+    source: *servers
+  - step: verify
+    command: psql -h NEW_PRIMARY -d postgres -c "SELECT application_name, state FROM pg_stat_replication"
+    target: the new primary. Each standby must be streaming
+    versions: ">=12"
+    not_for: *promoted_by_others
+    source: *servers
+  - step: rebuild
+    command: >-
+      mv DATA_DIR SAVED_DIR && pg_basebackup -D DATA_DIR -R -c fast -d
+      'host=NEW_PRIMARY port=NEW_PORT user=REPL_USER application_name=NODE_NAME'
+    target: its host, as postgres, while it is stopped. SAVED_DIR is a new path. NODE_NAME is its own name, which must match synchronous_standby_names if that is set
+    afterwards: the configuration files in DATA_DIR are now the new primary's, so correct node-specific settings such as listen_addresses and primary_slot_name. Then start it
+    versions: ">=12"
+    not_for: *not_on_own_hosts
+    source: *servers
 
 not_restored:
   - {what: configuration file changes, needs: shell, source: &restoring {title: "PostgreSQL documentation: Backup and Restore", year: 2026}}
@@ -533,6 +584,7 @@ behaviours:
   - {does: has-a-change-log, source: {title: "Debezium documentation: Source connectors", url: "https://github.com/debezium/debezium/blob/00b80a74a0bc8e9f6d28f0244b4e1f3308ecc719/documentation/modules/ROOT/pages/connectors/index.adoc", year: 2026}}
   - {does: has-one-leader, source: *replication}
   - {does: blocks-without-a-standby, source: {title: "Patroni documentation: Replication modes", url: "https://github.com/patroni/patroni/blob/master/docs/replication_modes.rst", year: 2026}}
+  - {does: acknowledges-cancelled-commits, note: with only a warning, source: *servers}
   - {does: locks-rows, source: {title: "PostgreSQL documentation: Explicit locking", url: "https://www.postgresql.org/docs/15/explicit-locking.html", year: 2026}}
   - {does: has-connection-poolers, source: {title: "PgBouncer README", url: "https://github.com/pgbouncer/pgbouncer/blob/13a344f26253/README.md", year: 2026}}
   - {does: has-signed-integers, source: {title: "PostgreSQL documentation: Numeric types", url: "https://www.postgresql.org/docs/15/datatype-numeric.html", year: 2026}}

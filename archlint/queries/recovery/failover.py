@@ -22,6 +22,7 @@ from archlint.common.phrases import listed_names
 from archlint.plugin import show
 from archlint.queries.commands import Commands, fails_over_elsewhere
 from archlint.queries.recovery.failover_cost import cost_of_takeover, known_lost_writes
+from archlint.queries.recovery.standbys import steps_after_promotion, steps_before_promotion
 from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, Network, Service, stated, works
 
@@ -144,18 +145,32 @@ def _steps_with_commands(component: Component, commands: Commands, takeover: Rec
         yield with_command(commands, takeover, "failover")
         return
     # The order matters: while the old primary runs, another standby can overtake the one that was ahead.
-    yield RecoveryStep(
+    yield _stop_step(component, commands, takeover.by)
+    yield compare
+    do = f"{once_stopped}, promote {_standby_name(component, _NEWEST_STANDBY)}"
+    promote = with_command(commands, replace(takeover, do=do), "failover")
+    if not promote.command:
+        yield promote
+        return
+    yield from steps_before_promotion(component, commands)
+    yield promote
+    yield from steps_after_promotion(component, commands)
+
+
+def _stop_step(component: Component, commands: Commands, owner: str) -> RecoveryStep:
+    step = RecoveryStep(
         _fence(component),
         command="",
         cost=NO_COST,
         undo="start it again, but only if no standby has been promoted",
-        by=takeover.by,
-        target=_KEEP_STOPPED if has_shell else "",
+        by=owner,
+        target=_KEEP_STOPPED if offers(component, "shell") else "",
         _prepares_failover=True,
     )
-    yield compare
-    do = f"{once_stopped}, promote {_standby_name(component, _NEWEST_STANDBY)}"
-    yield with_command(commands, replace(takeover, do=do), "failover")
+    command = commands.fitting("stop")
+    if command is None:
+        return step
+    return replace(step, command=command.command, target=f"{step.target}. Run the command {command.target}")
 
 
 def lost_controller_steps(component: Component, analyses: Analyses, owner: str) -> Iterator[RecoveryStep]:

@@ -8,20 +8,28 @@ from archlint.analysis.availability.lost_writes import Store, seconds_lost_in_fa
 from archlint.analysis.capabilities.unreplicated_commits import gap_in_synchronous_replication
 from archlint.analysis.machines import is_managed
 from archlint.analysis.replication.awaited_copies import acknowledgements_in_settings
-from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.replication.members import replication_mode
 from archlint.analysis.replication.recovery import failover_time
 from archlint.analysis.replication.topology import has_no_single_primary
-from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known
 from archlint.manifest.absent import present
 from archlint.plugin import show
 from archlint.queries.commands import fails_over_elsewhere
+from archlint.queries.recovery.standbys import standby_count
 from archlint.system.elements import Component, Datastore, stated
+lazy from archlint.knowledge.behaviours import BehaviourName
 
 _NO_LOSS = "no acknowledged write is lost"
 _SOME_LOSS = "recent writes may be lost"
+_EXCEPTIONS: dict[BehaviourName, str] = {
+    "acknowledges-cancelled-commits": (
+        "A commit that was cancelled while it waited for a standby may still be lost, although it reported success"
+    ),
+    "discards-its-relay-log": (
+        "If a standby has restarted, writes may still be lost unless you apply them from the old primary's log"
+    ),
+}
 
 
 def cost_of_takeover(component: Component, analyses: Analyses) -> str:
@@ -65,22 +73,26 @@ def _cost_with_synchronous_standbys(store: Component) -> str:
         return _SOME_LOSS
     standby = standby_of(store) if isinstance(store, Store) else None
     if standby is not None and replication_mode(standby) == "sync":
-        return _NO_LOSS
+        return _NO_LOSS + _exceptions(store)
     # A provider keeps its synchronous standby to itself, so the team usually promotes a read replica.
     # Without a single primary, each node may be ahead for different records.
     if is_managed(store) or has_no_single_primary(store):
         return _SOME_LOSS
     standbys = _standbys_to_compare(store)
     if not standbys:
-        return _NO_LOSS
-    return f"{_NO_LOSS}, but only if you can reach {standbys} and the most up-to-date one takes over"
+        return _NO_LOSS + _exceptions(store)
+    return f"{_NO_LOSS}, but only if you can reach {standbys} and the most up-to-date one takes over{_exceptions(store)}"
+
+
+def _exceptions(store: Component) -> str:
+    """Return a sentence for each way in which the technology can still lose a synchronous write, or ""."""
+    return "".join(f". {sentence}" for behaviour, sentence in _EXCEPTIONS.items() if behaves(store, behaviour))
 
 
 def _standbys_to_compare(store: Component) -> str:
     """Return in words how many standbys are sure to include one with every acknowledged write, or "" if any one is."""
-    copies = replication_of(store).most_copies
-    if copies is not None:
-        standbys = copies - 1 + len({*store.replicas, *failover_targets(store)})
+    standbys = standby_count(store)
+    if standbys is not None:
         enough = standbys - _awaited_standbys(store) + 1
         if enough <= 1:
             return ""

@@ -38,11 +38,16 @@ class RecoveryStep(Struct, frozen=True):
     _needs_no_undo: bool = False
     _loses_data: bool = False
     _prepares_failover: bool = False
+    _finishes_failover: bool = False
 
     @property
     def procedure(self) -> str:
-        """Return its `kind`, or `failover` for a step that is only useful if the promotion follows."""
-        return "failover" if self._prepares_failover else self.kind
+        """Return its `kind`, or `failover` for a step that is only useful together with the promotion."""
+        return "failover" if self._prepares_failover or self._finishes_failover else self.kind
+
+    @property
+    def follows_promotion(self) -> bool:
+        return self._finishes_failover
 
     @property
     def risks_data(self) -> bool:

@@ -64,16 +64,16 @@ def query_block(query: str) -> str:
     return _code_block("promql", in_lines(query, WIDTH - len(STEP_INDENT)))
 
 
-def command_block(command: str) -> str:
+def command_block(command: str, indent: str) -> str:
     """Return a shell command as code under a numbered item, in lines that a shell joins again."""
     words = _SHELL_WORD.findall(" ".join(command.splitlines()))
     continuation = " \\"
-    *continued, last = _filled_lines(words, WIDTH - len(STEP_INDENT) - len(continuation))
-    return _code_block("sh", [*(line + continuation for line in continued), last])
+    *continued, last = _filled_lines(words, WIDTH - len(indent) - len(continuation))
+    return _code_block("sh", [*(line + continuation for line in continued), last], indent)
 
 
-def _code_block(language: str, lines: Iterable[str]) -> str:
-    return "\n".join(STEP_INDENT + line for line in (f"```{language}", *lines, "```"))
+def _code_block(language: str, lines: Iterable[str], indent: str = STEP_INDENT) -> str:
+    return "\n".join(indent + line for line in (f"```{language}", *lines, "```"))
 
 
 def _filled_lines(pieces: Sequence[str], width: int) -> list[str]:

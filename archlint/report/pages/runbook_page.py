@@ -10,7 +10,6 @@ from archlint.queries.recovery.step import LOGS, ON_CALL, RecoveryStep
 from archlint.queries.runbook.advice import NO_HASTE
 from archlint.queries.runbook.model import DiagnosticQuery, RunbookLine, RunbookPage
 from archlint.report.pages.markdown_text import (
-    STEP_INDENT,
     bullets,
     command_block,
     escaped,
@@ -175,11 +174,13 @@ def _reading(diagnostic: DiagnosticQuery) -> str:
 def _step_lines(steps: Iterable[RecoveryStep]) -> Iterator[str]:
     """Yield each mitigation step as a numbered item, with its details and its command."""
     for number, step in enumerate(steps, 1):
-        yield paragraph(as_sentence(step.do), f"{number}. ")
-        if details := bullets(map(escaped, _details(step.without_placeholders())), STEP_INDENT):
+        marker = f"{number}. "
+        indent = " " * len(marker)
+        yield paragraph(as_sentence(step.do), marker)
+        if details := bullets(map(escaped, _details(step.without_placeholders())), indent):
             yield details
         if step.command:
-            yield command_block(step.command)
+            yield command_block(step.command, indent)
 
 
 def _details(step: RecoveryStep) -> Iterator[str]:
