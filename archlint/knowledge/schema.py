@@ -358,7 +358,8 @@ _FIT: Mapping[str, Schema] = {
         {"type": "string"},
         "Excluded technologies, modes, tiers and replication modes. "
         "Also accepts `elsewhere` (failover to another component or region), "
-        "`standby` (a datastore with a standby), `one-node` (a datastore that declares one node) and, on Kubernetes, "
+        "`standby` (a datastore with a standby), `one-node` (a datastore that declares one node), "
+        "`container` (on Kubernetes, ECS or Docker Compose) and, on Kubernetes, "
         "`operated` (run by an operator), `other-controller` (no Deployment, StatefulSet or DaemonSet) and `keda`",
     ),
     "needs": _NEEDS,

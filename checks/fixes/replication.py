@@ -64,7 +64,9 @@ def wait_for_either_standby(store: Component) -> str:
         return f"{advice} with Patroni's `synchronous_mode` in strict mode"
     if runs(store, "postgresql"):
         value = f"ANY 1 ({', '.join(_node_names(store))})"
-        return f"{advice} with `{value}` in each node's `synchronous_standby_names`, or your failover manager's equivalent"
+        return (
+            f"{advice} with `{value}` in each node's `synchronous_standby_names`, or your failover manager's equivalent"
+        )
     if fields_to_keep_waiting(store):
         return f"{advice}, with the longest semi-synchronous timeout"
     return advice

@@ -59,7 +59,10 @@ class SemiSyncCluster(Cluster[Node]):
         applied = self._status(standby)["Exec_Source_Log_Pos"]
         time.sleep(1)
         status = self._status(standby)
-        if status["Exec_Source_Log_Pos"] != applied or "has read all relay log" not in status["Replica_SQL_Running_State"]:
+        if (
+            status["Exec_Source_Log_Pos"] != applied
+            or "has read all relay log" not in status["Replica_SQL_Running_State"]
+        ):
             return None
         return status["Relay_Source_Log_File"], int(applied)
 

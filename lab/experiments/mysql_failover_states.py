@@ -111,7 +111,13 @@ def _two_failovers(name: str, flavour: Flavour, client: str, timeout: str, cauti
         finding=None,
         unsafe=partial(fail_over_twice, procedure=never_enabled),
         advised=_following(fail_over_twice, flavour, cautioned),
-        steps=("on every node", *cautioned, "only on the current primary", "Repoint the other standbys", "rebuild the old"),
+        steps=(
+            "on every node",
+            *cautioned,
+            "only on the current primary",
+            "Repoint the other standbys",
+            "rebuild the old",
+        ),
         variants=(("the source side on every node", _following(enable_source_everywhere, flavour, cautioned)),),
     )
 

@@ -90,7 +90,13 @@ STATES = (
         finding=None,
         unsafe=partial(fail_over_twice, nodes=3, command=PROMOTE, on_every_node=False),
         advised=follow_fix_and_runbook,
-        steps=("on every node", "these names and the primary's", "wal_keep_size", "primary_conninfo", "rebuild the old"),
+        steps=(
+            "on every node",
+            "these names and the primary's",
+            "wal_keep_size",
+            "primary_conninfo",
+            "rebuild the old",
+        ),
         variants=(("without `wal_keep_size`", partial(follow_fix_and_runbook, wal_keep_size="0")),),
     ),
     EndState(

@@ -28,7 +28,7 @@ def step(archlint, processes, request):
 
     def run(store, words, port, *, client, check=True, environment="", **filled):
         (page,) = json.loads(archlint(f"datastores: {{db: {{{store}}}}}", "runbook", "--format", "json"))["pages"]
-        (command,) = (one["command"] for one in page["steps"] if words in one["do"])
+        (command,) = {one["command"] for one in page["steps"] if words in one["do"]}
         printed.append(command)
         command, count = re.subn(r"\S+ -h \w+(?: -p 26379)?", " ".join(map(str, client(port))), command)
         assert count == 1 + command.count(" && ")
@@ -174,12 +174,15 @@ def test_postgresql_promotes_the_newest_standby(postgres, step):
     postgres.server.send_signal(3)
     postgres.server.wait()
 
-    positions = [run(MANUAL, "find the most up-to-date", port) for port in (old, new)]
-    assert postgres.ask("SELECT '{}'::pg_lsn < '{}'::pg_lsn".format(*positions), port=new) == "t"
+    positions = [int(run(MANUAL, "find the most up-to-date", port).partition("|")[0]) for port in (old, new)]
+    assert positions[0] < positions[1]
     assert run(AUTOMATIC, "confirm that it worked", new) == "f"
     assert run(MANUAL, "promote", new) == "t"
     assert run(AUTOMATIC, "confirm that it worked", new) == "t"
     assert postgres.ask("INSERT INTO orders VALUES (2); SELECT count(*) FROM orders", port=new) == "2"
+    postgres.ask(f"ALTER SYSTEM SET primary_conninfo = 'host={LOOPBACK} port={new} user=postgres'", port=old)
+    postgres.ask("SELECT pg_reload_conf()", port=old)
+    until(lambda: run(f"replication: async, {MANUAL}", "standbys replicate", new) == "walreceiver|streaming")
 
 
 class MariaDB:
@@ -252,7 +255,26 @@ def test_mariadb_ends_one_query(mariadb, step):
         assert report.communicate("SELECT 7;\n")[0].endswith("7\n")  # its connection stays
 
 
-def test_mariadb_promotes_a_standby(mariadb, step):
+def test_mariadb_shows_commits_that_wait_for_a_standby(mariadb, step):
+    def counts(technology):
+        store = f"technology: {technology}, nodes: 3, replication: semi-sync"
+        output = step(store, "wait for a semi-synchronous", primary, client=mariadb.client)
+        return re.findall(r"master_(\w+)\t(\d+)", output)
+
+    primary = mariadb.start("--rpl-semi-sync-master-timeout=4294967295")
+    standby = mariadb.start("--rpl-semi-sync-slave-enabled")
+    mariadb.ask(primary, "CREATE DATABASE shop; CREATE TABLE shop.orders (id INT)")
+    mariadb.ask(primary, "SET GLOBAL rpl_semi_sync_master_enabled = ON")
+    committer = mariadb.session(primary, "INSERT INTO shop.orders VALUES (1)")
+    until(lambda: counts("mariadb") == counts("mysql") == [("clients", "0"), ("wait_sessions", "1")])
+
+    source = f"MASTER_HOST='{LOOPBACK}', MASTER_PORT={primary}, MASTER_USER='root'"
+    mariadb.ask(standby, f"CHANGE MASTER TO {source}; START SLAVE")
+    assert committer.communicate()[0] == ""
+    assert counts("mariadb") == [("clients", "1"), ("wait_sessions", "0")]
+
+
+def test_mariadb_promotes_a_standby(mariadb, step, program):
     def run(technology, failover, words):
         store = f"technology: {technology}, mode: replication, nodes: 2, {failover}"
         # MariaDB has neither SET PERSIST nor super_read_only.
@@ -260,7 +282,10 @@ def test_mariadb_promotes_a_standby(mariadb, step):
         return step(store, words, standbys[technology], client=mariadb.client, **dialect)
 
     def has_applied_all(technology):
-        status = dict(re.findall(r"(\w+): (.*)", run(technology, MANUAL, "find the most up-to-date")))
+        output = run(technology, MANUAL, "find the most up-to-date")
+        if technology == "mariadb":
+            return output.split()[2:] == [mariadb.ask(primary, "SELECT @@gtid_binlog_pos"), "1"]
+        status = dict(re.findall(r"(\w+): (.*)", output))
         return status["Read_Master_Log_Pos"] == status["Exec_Master_Log_Pos"] == position
 
     primary = mariadb.start()
@@ -272,7 +297,12 @@ def test_mariadb_promotes_a_standby(mariadb, step):
     mariadb.ask(primary, "CREATE USER web@localhost; GRANT SELECT, INSERT ON shop.* TO web@localhost")
     position = mariadb.ask(primary, "SHOW MASTER STATUS").split()[1]
     until(lambda: all(map(has_applied_all, standbys)))
-    mariadb.servers[primary].kill()
+    for technology in ("mariadb", "mysql"):
+        store = f"technology: {technology}, nodes: 3, replication: async, {MANUAL}"
+        listed = step(store, "standbys replicate", primary, client=mariadb.client)
+        assert len(listed.splitlines()[1:]) == len(standbys)
+    step(store, ", stop the old", primary, client=lambda port: [program("mariadb-admin"), *mariadb.client(port)[1:-1]])
+    mariadb.servers[primary].wait(30)
 
     write = "INSERT INTO shop.orders VALUES (2); SELECT count(*) FROM shop.orders"
     for technology, port in standbys.items():
@@ -281,7 +311,7 @@ def test_mariadb_promotes_a_standby(mariadb, step):
         run(technology, MANUAL, "promote")
         assert run(technology, AUTOMATIC, "confirm that it worked").split() == ["accepts_writes", "1"]
         assert mariadb.ask(port, write, user="web") == "2"
-        assert run(technology, MANUAL, "find the most up-to-date") == ""  # no source to reconnect to
+        assert mariadb.ask(port, "SHOW SLAVE STATUS") == ""  # no source to reconnect to
         run(technology, f"replication: semi-sync, {MANUAL}", "promote")
         assert mariadb.ask(port, "SELECT @@rpl_semi_sync_master_enabled") == "1"
 

@@ -118,8 +118,10 @@ class Cluster:
                 assert "Load" in title
                 self.run(step, **of_old)
         rows = self.acknowledged()
+        assert self.primary == best
         assert not self.missing_rows(best, rows)
-        until(lambda: not any(self.missing_rows(node, rows) for node in self.standbys))
+        running = [node for node in self.standbys if self.servers[node].poll() is None]
+        until(lambda: not any(self.missing_rows(node, rows) for node in running))
 
 
 class Postgres(Cluster):
@@ -135,7 +137,9 @@ class Postgres(Cluster):
         environment |= {"PATH": f"{self._programs}:{environment['PATH']}", "PGPORT": str(self.port)}
         environment["PGUSER"] = "postgres"
         self._names = dict(zip(self.nodes, re.findall(r"\w+", setting.partition("(")[2]), strict=False))
-        (processes.folder / "pg_hba.conf").write_text("host all all 127.0.0.0/8 trust\nhost replication all 127.0.0.0/8 md5")
+        (processes.folder / "pg_hba.conf").write_text(
+            "host all all 127.0.0.0/8 trust\nhost replication all 127.0.0.0/8 md5"
+        )
         (processes.folder / "postgresql.conf").write_text(
             f"hba_file = '{processes.folder}/pg_hba.conf'\nunix_socket_directories = ''\nfsync = off\n"
             f"wal_keep_size = 64MB\nwal_retrieve_retry_interval = 200ms\nsynchronous_standby_names = '{setting}'\n"
@@ -199,22 +203,23 @@ class MySQL(Cluster):
     )
     FOLLOW = (
         "CHANGE REPLICATION SOURCE TO SOURCE_HOST='{}', SOURCE_PORT={}, SOURCE_USER='repl', SOURCE_PASSWORD='{}', "
-        "SOURCE_AUTO_POSITION=1, SOURCE_SSL=1"
+        "SOURCE_AUTO_POSITION=1, SOURCE_SSL=1; START REPLICA"
     )
 
     def __init__(self, program, processes, page, count):
         super().__init__(processes, page, count)
         self._server = program(self.SERVER)
         self._wrap_programs(program)
+        self.shell(f"{self.INSTALL} --datadir={self.data('empty')} && rm -f empty/auto.cnf")
         for node in self.nodes:
-            self.shell(f"{self.INSTALL} --datadir={self.data(node)}")
+            self.shell(f"cp -r empty {node}")
             self.start(node)
         users = [f"CREATE USER repl IDENTIFIED BY '{PASSWORD}'", "GRANT REPLICATION SLAVE ON *.* TO repl"]
         users += ["CREATE USER admin", "GRANT ALL ON *.* TO admin WITH GRANT OPTION", "CREATE USER web"]
         schema = ["CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)", "GRANT ALL ON shop.* TO web"]
         self._ask_locally(self.primary, "; ".join((*users, *schema, "SET GLOBAL read_only = OFF")))
         for node in self.standbys:
-            self._ask_locally(node, self.FOLLOW.format(self.primary, self.port, PASSWORD) + "; START REPLICA")
+            self._ask_locally(node, self.FOLLOW.format(self.primary, self.port, PASSWORD))
             until(lambda node=node: self.ask(node, "SHOW GRANTS FOR web", check=False).count("GRANT ") == 2)
         self.ask(self.primary, f"SET GLOBAL rpl_semi_sync_{self.SOURCE}_enabled = ON")
 
@@ -235,7 +240,13 @@ class MySQL(Cluster):
     def start(self, node):
         data = self.data(node)
         places = [f"--datadir={data}", f"--socket={data}.socket", f"--pid-file={data}.pid", f"--bind-address={node}"]
-        options = [f"--port={self.port}", f"--server-id={node[-1]}", "--log-bin=log", "--relay-log=relay", "--read-only"]
+        options = [
+            f"--port={self.port}",
+            f"--server-id={node[-1]}",
+            "--log-bin=log",
+            "--relay-log=relay",
+            "--read-only",
+        ]
         options += ["--skip-name-resolve", f"--rpl-semi-sync-{self.SOURCE}-timeout=4294967295", *self.SETTINGS.split()]
         self.servers[node] = self.processes.start(self._server, "--no-defaults", *places, *options)
         until(lambda: self._ask_locally(node, "SELECT 1", check=False))
@@ -252,7 +263,8 @@ class MySQL(Cluster):
         return {"DATA_DIR": data, **files}
 
     def _status(self, node):
-        return dict(re.findall(r"(\w+): (.*)", self.run(self.steps[1], STANDBY=node)))
+        output = self.run(self.steps[1], STANDBY=node).replace("Master", "Source").replace("Slave", "Replica")
+        return dict(re.findall(r"(\w+): (.*)", output))
 
     def position(self, node):
         before, after = self._status(node), self._status(node)
@@ -270,6 +282,18 @@ class MySQL(Cluster):
         self.start(node)
 
 
+class MySQL5(MySQL):
+    SOURCE = "master"
+    SETTINGS = (
+        "--gtid-mode=ON --enforce-gtid-consistency --log-slave-updates --innodb-log-file-size=4M "
+        "--plugin-load=semisync_master.so;semisync_slave.so --rpl-semi-sync-slave-enabled"
+    )
+    FOLLOW = (
+        "CHANGE MASTER TO MASTER_HOST='{}', MASTER_PORT={}, MASTER_USER='repl', MASTER_PASSWORD='{}', "
+        "MASTER_AUTO_POSITION=1; START SLAVE"
+    )
+
+
 class MariaDB(MySQL):
     WRITER = "mariadb -N --unbuffered -u web -D shop"
     SERVER = "mariadbd"
@@ -282,7 +306,7 @@ class MariaDB(MySQL):
     )
     FOLLOW = (
         "CHANGE MASTER TO MASTER_HOST='{}', MASTER_PORT={}, MASTER_USER='repl', MASTER_PASSWORD='{}', "
-        "MASTER_USE_GTID=slave_pos"
+        "MASTER_USE_GTID=slave_pos; START SLAVE"
     )
 
     def _wrap_programs(self, program):
@@ -328,7 +352,7 @@ def test_postgresql_fails_over_twice(program, processes, page, advised_setting):
     cluster.start_clients()
     cluster.await_writes()
 
-    stalled, best = cluster.standbys
+    stalled, _ = cluster.standbys
     receiver = int(until(lambda: cluster.ask(stalled, "SELECT pid FROM pg_stat_wal_receiver")))
     os.kill(receiver, signal.SIGSTOP)
     try:
@@ -340,7 +364,7 @@ def test_postgresql_fails_over_twice(program, processes, page, advised_setting):
         os.kill(receiver, signal.SIGCONT)
     cluster.finish_failover(cluster.best_standby())
 
-    behind, best = reversed(cluster.standbys)  # the rebuilt node acknowledges alone
+    best, behind = cluster.standbys  # the rebuilt node acknowledges alone
     cluster.configure(best, "recovery_min_apply_delay = '1h'")
     cluster.await_writes()
     cluster.disconnect(behind)
@@ -390,7 +414,29 @@ def test_mariadb_fails_over_twice(program, processes, page):
     fail_over_twice(MariaDB(program, processes, page("technology: mariadb, nodes: 3"), 3))
 
 
+def require_mysql(program, versions):
+    output = subprocess.check_output([program("mysqld"), "--version"], text=True)
+    if "MariaDB" in output or not re.search(f"Ver ({versions})", output):
+        pytest.skip("this version of MySQL is not installed")
+
+
+@pytest.mark.tier("all")
 def test_mysql_fails_over_twice(program, processes, page):
-    if "MariaDB" in subprocess.check_output([program("mysqld"), "--version"], text=True):
-        pytest.skip("MySQL is not installed")
+    require_mysql(program, "[^5]")
     fail_over_twice(MySQL(program, processes, page("technology: mysql, nodes: 3"), 3))
+
+
+@pytest.mark.tier("all")
+def test_mysql_5_repoints_a_standby(program, processes, page):
+    require_mysql(program, r"5\.7")
+    cluster = MySQL5(program, processes, page("technology: mysql@5.7, nodes: 3"), 3)
+    cluster.start_clients()
+    stuck, _ = cluster.standbys
+    cluster.ask(stuck, "STOP SLAVE SQL_THREAD")
+    cluster.await_writes()
+    cluster.stop_primary()
+    assert not cluster.position(stuck)[1]
+    cluster.run(cluster.steps[2], STANDBY=stuck)
+    cluster.steps = [step for step in cluster.steps[:-1] if "```" in step]  # the old primary is rebuilt in words
+    best = cluster.best_standby()
+    cluster.finish_failover(best)

@@ -385,6 +385,7 @@ commands:
       mariadb -h NEW_PRIMARY -e "SHOW SLAVE HOSTS; SHOW GLOBAL STATUS WHERE Variable_name RLIKE
       'semi_sync_master_(status|clients)'"
     target: the new primary. With semi-synchronous replication, Rpl_semi_sync_master_status must be ON, and commits hang until Rpl_semi_sync_master_clients is at least 1
+    afterwards: check that SHOW SLAVE STATUS on each standby has both threads running
     condition: {mode: replication}
     versions: ">=10.5"
     not_for: [async]
@@ -406,7 +407,7 @@ commands:
   - step: reload
     command: >-
       (mariadb-dump -h NEW_PRIMARY --all-databases --single-transaction --master-data --gtid --routines --events
-      --flush-privileges && echo "CHANGE MASTER TO MASTER_HOST = 'NEW_PRIMARY', MASTER_PORT = NEW_PORT, MASTER_USER = 'REPL_USER',
+      --flush-privileges --ignore-table=mysql.gtid_slave_pos && echo "CHANGE MASTER TO MASTER_HOST = 'NEW_PRIMARY', MASTER_PORT = NEW_PORT, MASTER_USER = 'REPL_USER',
       MASTER_PASSWORD = 'REPL_PASSWORD', MASTER_USE_GTID = slave_pos; START SLAVE;") | mariadb -S SOCKET_FILE
       --init-command='SET sql_log_bin = 0'
     target: the same host, as root. SOCKET_FILE is the empty server's socket

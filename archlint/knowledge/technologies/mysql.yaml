@@ -538,6 +538,7 @@ commands:
       mysql -h NEW_PRIMARY -e "SELECT host FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%';
       SHOW GLOBAL STATUS WHERE Variable_name RLIKE 'semi_sync_(source|master)_(status|clients)'"
     target: the new primary. With semi-synchronous replication, the status must be ON, and commits hang until clients is at least 1
+    afterwards: check that each standby's replication status has both threads running
     condition: {mode: replication}
     not_for: [async]
     source: *server

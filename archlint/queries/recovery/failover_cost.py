@@ -81,7 +81,9 @@ def _cost_with_synchronous_standbys(store: Component) -> str:
     standbys = _standbys_to_compare(store)
     if not standbys:
         return _NO_LOSS + _exceptions(store)
-    return f"{_NO_LOSS}, but only if you can reach {standbys} and the most up-to-date one takes over{_exceptions(store)}"
+    return (
+        f"{_NO_LOSS}, but only if you can reach {standbys} and the most up-to-date one takes over{_exceptions(store)}"
+    )
 
 
 def _exceptions(store: Component) -> str:

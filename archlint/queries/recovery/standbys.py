@@ -40,7 +40,10 @@ _CATCH_UP = _step(
 )
 _REPOINT = _step("repoint the other standbys")
 _VERIFY = _step("check that the standbys replicate")
-_IF_MISSING = "If a standby is missing after 30s, restart it. If that doesn't help, rebuild it like the old primary"
+_IF_MISSING = (
+    "If a standby is missing after 30s, restart it, and then rebuild it like the old primary if that doesn't help. "
+    "If none replicates, rebuild one before you repoint clients"
+)
 _CLIENTS = _step("repoint clients")
 _MOVE_ADDRESS = "First move it to the new primary (DNS, proxy or virtual IP), and restart clients that don't reconnect"
 _REBUILD = _step("rebuild the old primary as a standby")

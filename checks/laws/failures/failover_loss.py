@@ -114,7 +114,8 @@ def failover_loses_writes(store: Datastore | Cache | Broker, analyses: Analyses)
     once their timeout is out of reach. A promoted standby must wait too, so set `synchronous_standby_names` on every
     node. In MySQL and MariaDB, enable the source side at each promotion, and never on a standby. Limit the lag
     (`max_lag`) and fence the old leader. Redis doesn't replicate synchronously, so keep important data in a database.
-    If some data loss is acceptable, set `rpo` to that amount.
+    If some data loss is acceptable, set `rpo` to that amount. Don't let clients cancel a commit that waits for a
+    standby: PostgreSQL then reports success with only a warning, and a failover can lose that write.
 
     When it is wrong: the lag at peak is far below the declared p99, or clients keep their writes until they are
     replicated.

@@ -72,15 +72,15 @@ def test_every_technology_stops_writes_before_it_compares_or_promotes(page, sect
         ("postgresql@16", "pg_last_wal_receive_lsn"),
         ("patroni", "pg_last_wal_receive_lsn"),  # `patronictl list` rounds the lag to MB
         ("mysql@8.4", "SHOW REPLICA STATUS"),
-        ("mariadb", "SHOW SLAVE STATUS"),
+        ("mariadb", "gtid_slave_pos"),
     ],
 )
 def test_the_command_that_compares_the_standbys_follows_a_step_that_stops_the_primary(page, store, position):
     steps = page(f"technology: {store}, nodes: 3, replication: semi-sync, {MANUAL}")["steps"]
-    stop, compare, promote = (step for step in steps if step["is_first"])
+    stop, compare, *later = (step for step in steps if step["is_first"])
+    [promote] = (step for step in later if step["kind"] == "failover")
     assert "stop the old primary" in stop["do"]
     assert position in compare["command"]
-    assert promote["kind"] == "failover"
     assert promote["command"]
 
 
@@ -146,9 +146,10 @@ def test_promoting_a_replica_that_commits_never_wait_for_promises_nothing(page, 
 def test_nobody_stops_the_primary_for_a_failover_that_a_finding_forbids(page):
     found = page(f"technology: postgresql@16, nodes: 3, replication: async, rpo: 0s, {MANUAL}")
     forbidden = [step for step in found["steps"] if step["is_forbidden"]]
-    assert forbidden == found["steps"][-3:]
+    assert forbidden == found["steps"][-len(forbidden) :]
     assert "stop the old primary" in forbidden[0]["do"]
-    assert forbidden[-1]["kind"] == "failover"
+    assert promotion(found) in forbidden
+    assert "fail over again" in forbidden[-1]["do"]
     assert sum("LAW013" in line["text"] for line in found["avoid"]) == 1
 
 
@@ -160,9 +161,88 @@ def test_a_primary_that_fails_over_within_its_region_is_only_stopped_if_the_regi
 
 def test_impact_lists_the_same_steps_in_the_same_order(ask, page):
     store = f"technology: mysql@8.4, nodes: 3, replication: semi-sync, {MANUAL}"
-    expected = [f"'db': {step['do']}" for step in page(store)["steps"] if step["is_first"]]
+    expected = [step["do"] for step in page(store)["steps"] if step["is_first"]]
     listed = ask(f"db: {{{store}}}", "impact", "--down", "db:1")["first"]
-    assert [step.partition(". ")[0] for step in listed[:3]] == expected
+    # The steps after the promotion share one line.
+    parts = [part for step in listed for part in step.removeprefix("'db': ").partition(". ")[0].split("; ")]
+    assert parts[: len(expected)] == expected
+
+
+def steps_from_promotion(page):
+    steps = [step for step in page["steps"] if step["is_first"]]
+    return steps[steps.index(promotion(page)) :]
+
+
+@pytest.mark.parametrize("technology", ["postgresql", "mariadb", "mysql"])
+@pytest.mark.parametrize(
+    ("store", "order"),
+    [
+        ("nodes: 5, replication: semi-sync", ["other standbys", "replicate", "clients", "rebuild", "replicate"]),
+        ("nodes: 2, replication: semi-sync", ["rebuild", "replicate", "clients"]),
+        ("nodes: 2, replication: async", ["clients", "rebuild", "replicate"]),
+    ],
+)
+def test_clients_return_once_commits_can_succeed_and_the_old_primary_is_rebuilt(page, technology, store, order):
+    steps = steps_from_promotion(page(f"technology: {technology}, {store}, {MANUAL}"))
+    assert re.findall("other standbys|replicate|clients|rebuild", " ".join(step["do"] for step in steps)) == order
+    assert all(step["command"] and step["target"] for step in steps)
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize(
+    "store",
+    [
+        "rds-postgresql",
+        "aurora-mysql",
+        "cloud-sql-mysql",
+        "rds-mariadb",
+        "azure-postgresql",
+        "patroni",
+        "cnpg",
+        "postgresql, mode: patroni",
+        "postgresql, settings: {synchronous_mode: 'true'}",
+        "mysql, mode: group-replication",
+        "galera",
+    ],
+)
+def test_nobody_repoints_or_rebuilds_nodes_that_something_else_manages(page, store):
+    steps = page(f"technology: {store}, nodes: 3, replication: semi-sync, {MANUAL}")["steps"]
+    commands = " ".join(step["command"] for step in steps)
+    assert not re.search("DATA_DIR|PID_FILE|OLD_PRIMARY|NEW_PRIMARY|BINLOG_FILES|ALTER SYSTEM|pg_promote", commands)
+
+
+@pytest.mark.parametrize("technology", ["postgresql", "mariadb", "mysql"])
+def test_a_server_in_a_container_is_stopped_and_rebuilt_in_words(page, technology):
+    found = page(f"technology: {technology}, nodes: 3, replication: semi-sync, scheduling: {{spread: zone}}, {MANUAL}")
+    on_its_host = [step for step in found["steps"] if re.search("(, stop|rebuild) the old primary", step["do"])]
+    assert [step["command"] for step in on_its_host] == ["", ""]
+
+
+@pytest.mark.parametrize(
+    ("technology", "exception"),
+    [("postgresql", "was cancelled"), ("mariadb", "has restarted"), ("mysql", "has restarted")],
+)
+def test_the_promise_to_lose_nothing_names_its_exceptions(page, technology, exception):
+    settings = {"mariadb": "rpl_semi_sync_master_timeout", "mysql": "rpl_semi_sync_source_timeout"}
+    timeout = f"settings: {{{settings[technology]}: 4294967295}}, " if technology in settings else ""
+    cost = promotion(page(f"technology: {technology}, nodes: 3, replication: semi-sync, {timeout}{MANUAL}"))["cost"]
+    assert cost.startswith(NO_LOSS)
+    assert exception in cost
+
+
+@pytest.mark.parametrize(
+    ("name", "nodes", "names"),
+    [
+        ("db", 2, "db1, db2, db3"),
+        ("Orders-DB", 4, "orders_db1, orders_db2, orders_db3, orders_db4"),
+        ("2pg15", 3, "node2pg15_1, node2pg15_2, node2pg15_3"),
+    ],
+)
+def test_the_fix_lists_a_valid_name_for_each_node(ask, name, nodes, names):
+    store = f"{{technology: postgresql, nodes: {nodes}, replication: async, rpo: 0s, {MANUAL}}}"
+    stores = f"{name}: {store}" if name == "db" else f"db: {{}}, {name}: {store}"
+    [finding] = ask(stores, "check", "--select", "LAW013", "--fail-on", "never")["findings"]
+    assert f"`ANY 1 ({names})`" in finding["remedy"]
 
 
 def test_a_separate_replica_shows_that_mysql_replicates(page):

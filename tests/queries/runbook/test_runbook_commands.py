@@ -15,8 +15,10 @@ MANUAL = "nodes: 2, failover: {automatic: false}"
 PODS = "scheduling: {spread: zone}"
 NAMES_ITS_TARGET = (
     r"-h |--(context|region|project|resource-group|node|endpoints|bootstrap-server)|ssh HOST|_URL|-c CONFIG"
-    r"|/resourceGroups/"
+    r"|/resourceGroups/|DATA_DIR|PID_FILE|SOCKET_FILE|BINLOG_FILES"
 )
+# A restore recreates the standby, a failover saves the new role, and the others pass data between two programs.
+CHAINED_STEPS = ("restore", "failover", "stop", "catch-up", "repoint", "rebuild", "reload")
 
 
 @pytest.fixture(scope="module")
@@ -44,7 +46,8 @@ def test_the_table_has_every_command_with_what_it_was_checked_against(known):
     with Path(__file__).with_name("runbook_commands.tsv").open(encoding="utf-8") as file:
         rows = list(csv.DictReader(file, delimiter="\t", quoting=csv.QUOTE_NONE))
     assert [(row["technology"], row["command"]) for row in rows] == [(slug, entry.command) for slug, entry in known]
-    real_tests = (Path(__file__).parents[2] / "real" / "test_commands.py").read_text(encoding="utf-8")
+    folder = Path(__file__).parents[2] / "real"
+    real_tests = "".join((folder / name).read_text("utf-8") for name in ("test_commands.py", "test_failovers.py"))
     for row in rows:
         kind, _, where = row["checked against"].partition(": ")
         if row["technology"] in ("postgresql", "mysql", "mariadb", "redis"):
@@ -56,11 +59,16 @@ def test_the_table_has_every_command_with_what_it_was_checked_against(known):
 
 def test_each_command_is_one_for_a_shell_and_names_its_target(known):
     for _, entry in known:
-        # A restore recreates the standby, and a failover saves the new role. Each of their commands names its target.
-        may_chain = getattr(entry, "step", "") in ("restore", "failover")
-        for command in entry.command.split(" && ") if may_chain else [entry.command]:
-            assert not {";", "&&", "|", "then"} & set(shlex.split(command))
-            assert re.search(NAMES_ITS_TARGET, command)
+        parts = [[]]
+        for word in shlex.split(entry.command):
+            if word in ("&&", "||", "|"):
+                parts.append([])
+            else:
+                parts[-1].append(word)
+        assert len(parts) == 1 or entry.step in CHAINED_STEPS
+        for words in parts:
+            assert not {";", "then"} & set(words)
+            assert words[0].endswith("echo") or re.search(NAMES_ITS_TARGET, " ".join(words))
         assert entry.target
         assert getattr(entry, "when", True)
 
@@ -70,7 +78,7 @@ def test_each_command_is_one_for_a_shell_and_names_its_target(known):
     ("store", "command", "needs"),
     [
         ("technology: postgresql@16", "pg_promote", ""),
-        ("technology: postgresql", "", "version"),
+        ("technology: postgresql", "pg_promote", ""),
         ("technology: postgresql@11", "", ""),
         ("technology: postgresql@16, mode: patroni", "", ""),
         ("technology: cnpg@16", "", ""),
@@ -86,9 +94,9 @@ def test_each_command_is_one_for_a_shell_and_names_its_target(known):
         ("technology: mysql@5.7, mode: replication", "STOP SLAVE", ""),
         ("technology: mysql@8.4, mode: replication, replication: semi-sync", "sync_source_enabled = ON", ""),
         ("technology: mysql@8.0.23, mode: replication, replication: semi-sync", "sync_master_enabled = ON", ""),
-        ("technology: mysql@8.0, mode: replication, replication: semi-sync", "", "version"),
+        ("technology: mysql@8.0, mode: replication, replication: semi-sync", "sync_source_enabled = ON", ""),
         ("technology: mariadb, mode: replication, replication: semi-sync", "sync_master_enabled = ON", ""),
-        ("technology: mysql@8, mode: replication", "", "version"),
+        ("technology: mysql@8, mode: replication", "STOP REPLICA", ""),
         ("technology: mysql@8.4", "", "mode"),
         ("technology: mysql@8.4, replication: async", "STOP REPLICA", ""),
         ("technology: mysql@8.4, replication: semi-sync", "sync_source_enabled = ON", ""),
@@ -97,7 +105,7 @@ def test_each_command_is_one_for_a_shell_and_names_its_target(known):
         ("technology: mysql@8.4, replication: {members: [{mode: semi-sync}]}", "sync_source_enabled = ON", ""),
         ("technology: mysql@8.4, settings: {rpl_semi_sync_source_enabled: 'ON'}", "sync_source_enabled = ON", ""),
         ("technology: mysql@5.7, replication: async", "STOP SLAVE", ""),
-        ("technology: mysql, replication: async", "", "version"),
+        ("technology: mysql, replication: async", "STOP REPLICA", ""),
         ("technology: mysql@8.4, replication: quorum", "", "mode"),
         ("technology: mysql@8.4, replication: multi-leader", "", "mode"),
         ("technology: mysql@8.4, mode: group-replication, replication: sync", "", ""),
@@ -142,7 +150,11 @@ def test_a_failover_fits_mode_version_and_provider(steps, store, command, needs)
 )
 def test_a_promoted_standby_is_checked_for_the_setting_that_makes_commits_wait(steps, store, setting, automatic):
     found = steps(f"datastores: {{db: {{technology: {store}, nodes: 3, failover: {{automatic: {automatic}}}}}}}")
-    named = re.findall(r"\w*sync\w*_\w+", " ".join(step["afterwards"] for step in found))
+    texts = [step["afterwards"] for step in found]
+    texts += [step["command"] for step in found if step["kind"] == "failover"]
+    # The promotion's words for other replication modes begin with this condition.
+    unconditional = " ".join(text.partition("If replication is semi-synchronous")[0] for text in texts)
+    named = re.findall(r"\w*sync\w*_\w+", unconditional)
     settings = {name for name in named if not name.endswith("_clients")}  # that is a status variable
     assert settings == ({setting} if setting else set())
 
