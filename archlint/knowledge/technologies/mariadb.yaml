@@ -345,7 +345,7 @@ commands:
     source: *client
   - step: unblock
     command: mariadb -h STANDBY --vertical -e "SHOW SLAVE STATUS"
-    target: that standby. Resume a suspended process (kill -CONT), and end sessions that hold locks. If Slave_SQL_Running is No, fix any Last_SQL_Error and run START SLAVE SQL_THREAD. That discards its relay log if Slave_IO_Running is also No, so copy its relay log files first
+    target: that standby. Resume a suspended process (kill -CONT), and end sessions that hold locks. If Slave_SQL_Running is No, fix any Last_SQL_Error and run START SLAVE SQL_THREAD. Before that, or before you start a stopped server, copy its relay log files, which a start can discard
     condition: {mode: replication}
     versions: ">=10.5"
     source: *client
@@ -353,7 +353,7 @@ commands:
     command: >-
       gtid=$(mariadb -h STANDBY -Ne 'STOP SLAVE; SELECT @@gtid_slave_pos') && mariadb-binlog --start-position="$gtid"
       BINLOG_FILES | mariadb -h STANDBY --binary-mode
-    target: the most up-to-date standby. Run the command only once, on the old primary's host, without starting that server. BINLOG_FILES are its binary logs, such as DATA_DIR/mysql-bin.[0-9]*. Needs mariadb-binlog 10.8 or later
+    target: the most up-to-date standby. Run the command only once, on the old primary's host, without starting that server. BINLOG_FILES are its binary logs, such as DATA_DIR/mysql-bin.[0-9]*. If they are lost, use any relay log files that you copied. Needs mariadb-binlog 10.8 or later
     condition: {mode: replication}
     versions: ">=10.8"
     source: *client

@@ -484,9 +484,10 @@ commands:
   # The first statement fails without GTIDs, where each transaction would be applied again.
   - step: catch-up
     command: >-
-      mysql -h STANDBY -e "DO WAIT_FOR_EXECUTED_GTID_SET(@@global.gtid_executed); STOP REPLICA; SET GLOBAL super_read_only = OFF"
-      && mysqlbinlog BINLOG_FILES | mysql -h STANDBY --binary-mode
-    target: the most up-to-date standby, which skips the GTIDs that it has. Run the command on the old primary's host, without starting that server. BINLOG_FILES are its latest binary logs, oldest first. If GTIDs are off, the command fails and changes nothing
+      gtids=$(mysql -h STANDBY -Nre "DO WAIT_FOR_EXECUTED_GTID_SET(@@global.gtid_executed); STOP REPLICA;
+      SET GLOBAL super_read_only = OFF; SELECT @@global.gtid_executed") && mysqlbinlog --exclude-gtids="$gtids" BINLOG_FILES
+      | mysql -h STANDBY --binary-mode
+    target: the most up-to-date standby. Run the command on the old primary's host, without starting that server. BINLOG_FILES are its latest binary logs, oldest first. If GTIDs are off, the command fails and changes nothing
     condition: {mode: replication}
     versions: ">=8.0.22"
     source: *server
