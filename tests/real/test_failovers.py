@@ -318,9 +318,6 @@ class MariaDB(MySQL):
     def find(self, program, name):
         return program(name)
 
-    def run(self, step, check=True, **placeholders):
-        return super().run(step.replace("-S SOCKET_FILE", "-S SOCKET_FILE -u root"), check, **placeholders)
-
     def position(self, node):
         position, final = re.search(r"-(\d+)\t([01])", self.run(self.steps[1], STANDBY=node)).groups()
         return int(position), final == "1"

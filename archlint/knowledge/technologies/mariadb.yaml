@@ -408,7 +408,7 @@ commands:
     command: >-
       (mariadb-dump -h NEW_PRIMARY --all-databases --single-transaction --master-data --gtid --routines --events
       --flush-privileges --ignore-table=mysql.gtid_slave_pos && echo "CHANGE MASTER TO MASTER_HOST = 'NEW_PRIMARY', MASTER_PORT = NEW_PORT, MASTER_USER = 'REPL_USER',
-      MASTER_PASSWORD = 'REPL_PASSWORD', MASTER_USE_GTID = slave_pos; START SLAVE;") | mariadb -S SOCKET_FILE
+      MASTER_PASSWORD = 'REPL_PASSWORD', MASTER_USE_GTID = slave_pos; START SLAVE;") | mariadb -S SOCKET_FILE -u root
       --init-command='SET sql_log_bin = 0'
     target: the same host, as root. SOCKET_FILE is the empty server's socket
     condition: {mode: replication}
