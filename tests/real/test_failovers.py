@@ -267,7 +267,8 @@ class MySQL(Cluster):
         return dict(re.findall(r"(\w+): (.*)", output))
 
     def position(self, node):
-        before, after = self._status(node), self._status(node)
+        before = self._status(node)
+        after = self._status(node)
         position = after["Relay_Source_Log_File"], int(after["Exec_Source_Log_Pos"])
         has_stopped = before["Exec_Source_Log_Pos"] == after["Exec_Source_Log_Pos"]
         return position, has_stopped and "has read all relay log" in after["Replica_SQL_Running_State"]
