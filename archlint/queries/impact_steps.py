@@ -48,7 +48,7 @@ def ordered_actions(
     fallbacks: list[Action] = []
     for component, own_steps in steps.items():
         kind: Literal["wait"] | None = "wait" if component in automatic else None
-        shown = _with_one_step_after_promotion(own_steps)
+        shown = _joined_by_stage(own_steps)
         actions = [
             Action(step.do, component.label, tuple(_caveats(component, step, trials)), step.risks_data, kind)
             for step in shown
@@ -65,12 +65,12 @@ def ordered_actions(
     return [*saving, *restoring, *containment, *fallbacks]
 
 
-def _with_one_step_after_promotion(steps: Sequence[RecoveryStep]) -> list[RecoveryStep]:
-    """Return the steps, with those that follow a promotion joined into one. Only the runbook has their details."""
+def _joined_by_stage(steps: Sequence[RecoveryStep]) -> list[RecoveryStep]:
+    """Return the steps, with one for each stage of a failover. Only the runbook has their details."""
     shown: list[RecoveryStep] = []
-    for follows_promotion, group in groupby(steps, key=lambda step: step.follows_promotion):
+    for stage, group in groupby(steps, key=lambda step: step.stage):
         run = list(group)
-        if follows_promotion:
+        if stage:
             run = [replace(run[0], do="; ".join(step.do for step in run))]
         shown += run
     return shown

@@ -110,7 +110,8 @@ def test_nobody_waits_for_a_failover_if_all_nodes_are_down(ask):
 def test_nodes_are_started_before_one_is_promoted(ask):
     steps = ask("--down db", "datastores.db.failover.automatic=false")["first"]
     assert "start its stopped nodes" in steps[1]
-    assert "promote" in steps[-1]
+    assert "promote" in steps[-2]
+    assert "repoint clients" in steps[-1]
 
 
 def test_a_slow_provider_gets_the_steps_of_one_that_is_down(ask):

@@ -261,7 +261,7 @@ settings:
 behaviours:
   - {does: has-a-change-log, source: {title: "Debezium documentation: Source connectors", url: "https://github.com/debezium/debezium/blob/00b80a74a0bc8e9f6d28f0244b4e1f3308ecc719/documentation/modules/ROOT/pages/connectors/index.adoc", year: 2026}}
   - {does: lets-each-node-vote, condition: {mode: galera}, source: {title: "MariaDB documentation: Understanding quorum, monitoring, and recovery", url: "https://mariadb.com/docs/galera-cluster/high-availability/understanding-quorum-monitoring-and-recovery", year: 2026}}
-  - {does: discards-its-relay-log, note: with GTIDs, source: {title: "MariaDB 10.11, as its server answers", year: 2027}}
+  - {does: discards-its-relay-log, note: with GTIDs, source: {title: "MDEV-4698: With GTID replication, relay logs cannot be relied upon", author: MariaDB, url: "https://jira.mariadb.org/browse/MDEV-4698", year: 2013}}
   - {does: has-one-leader, source: {title: "MariaDB Connector/C: Replication and binlog API", url: "https://github.com/MariaDB/mariadb-connector-c/wiki/binlog_api", year: 2026}}
   - {does: locks-rows, note: with InnoDB, source: {title: "MariaDB documentation: FOR UPDATE", url: "https://mariadb.com/docs/server/reference/sql-statements/data-manipulation/selecting-data/for-update", year: 2026}}
   - {does: has-connection-poolers, source: {title: "ProxySQL README", url: "https://github.com/sysown/proxysql/blob/HEAD/README.md", year: 2026}}

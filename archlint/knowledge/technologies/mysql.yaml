@@ -593,7 +593,7 @@ behaviours:
   - {does: has-a-change-log, source: {title: "Debezium documentation: Source connectors", url: "https://github.com/debezium/debezium/blob/00b80a74a0bc8e9f6d28f0244b4e1f3308ecc719/documentation/modules/ROOT/pages/connectors/index.adoc", year: 2026}}
   - {does: lets-each-node-vote, condition: {mode: group-replication}, source: {title: "MySQL manual: Group Replication, fault-tolerance", url: "https://dev.mysql.com/doc/refman/en/group-replication-fault-tolerance.html", year: 2026}}
   - {does: acknowledges-on-shutdown, condition: {mode: replication}, note: with semi-synchronous replication, source: {title: "MySQL source: semisync_source.cc, commitTrx", url: "https://github.com/mysql/mysql-server/blob/1527e8b8292b9bc576026e52c27feec29cd06b00/plugin/semisync/semisync_source.cc", year: 2026}}
-  - {does: discards-its-relay-log, note: with relay_log_recovery, source: *server}
+  - {does: discards-its-relay-log, note: with relay_log_recovery, source: {title: "MySQL bug 74321: Execute relay-log-recovery only when needed", url: "https://bugs.mysql.com/bug.php?id=74321", year: 2014}}
   - {does: has-one-leader, source: {title: "MySQL 9.7 manual: Replication", url: "https://dev.mysql.com/doc/refman/9.7/en/replication.html", year: 2026}}
   - {does: locks-rows, note: with InnoDB, source: {title: "MariaDB documentation: FOR UPDATE", url: "https://mariadb.com/docs/server/reference/sql-statements/data-manipulation/selecting-data/for-update", year: 2026}}
   - {does: upgrades-in-steps, source: {title: "Amazon RDS user guide: Upgrading the MySQL DB engine", url: "https://github.com/awsdocs/amazon-rds-user-guide/blob/54bfadefdf15/doc_source/USER_UpgradeDBInstance.MySQL.md", year: 2023}}

@@ -584,7 +584,7 @@ behaviours:
   - {does: has-a-change-log, source: {title: "Debezium documentation: Source connectors", url: "https://github.com/debezium/debezium/blob/00b80a74a0bc8e9f6d28f0244b4e1f3308ecc719/documentation/modules/ROOT/pages/connectors/index.adoc", year: 2026}}
   - {does: has-one-leader, source: *replication}
   - {does: blocks-without-a-standby, source: {title: "Patroni documentation: Replication modes", url: "https://github.com/patroni/patroni/blob/master/docs/replication_modes.rst", year: 2026}}
-  - {does: acknowledges-cancelled-commits, note: with only a warning, source: *servers}
+  - {does: acknowledges-cancelled-commits, note: with only a warning, source: {title: "PostgreSQL source: syncrep.c, SyncRepWaitForLSN", url: "https://github.com/postgres/postgres/blob/0038c1e2181b520a9307aae6587e110468072392/src/backend/replication/syncrep.c", year: 2016}}
   - {does: locks-rows, source: {title: "PostgreSQL documentation: Explicit locking", url: "https://www.postgresql.org/docs/15/explicit-locking.html", year: 2026}}
   - {does: has-connection-poolers, source: {title: "PgBouncer README", url: "https://github.com/pgbouncer/pgbouncer/blob/13a344f26253/README.md", year: 2026}}
   - {does: has-signed-integers, source: {title: "PostgreSQL documentation: Numeric types", url: "https://www.postgresql.org/docs/15/datatype-numeric.html", year: 2026}}

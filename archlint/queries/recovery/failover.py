@@ -139,7 +139,7 @@ def _steps_with_commands(component: Component, commands: Commands, takeover: Rec
     has_shell = offers(component, "shell")
     once_stopped = f"if you were able to stop {'the old primary' if has_shell else 'all writers'}"
     do = f"{once_stopped}, find {_NEWEST_STANDBY}"
-    compare = RecoveryStep(do, command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL, _prepares_failover=True)
+    compare = RecoveryStep(do, command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL, _stage="compare")
     compare = with_command(commands, compare, "position")
     if not compare.command:
         yield with_command(commands, takeover, "failover")
@@ -165,7 +165,7 @@ def _stop_step(component: Component, commands: Commands, owner: str) -> Recovery
         undo="start it again, but only if no standby has been promoted",
         by=owner,
         target=_KEEP_STOPPED if offers(component, "shell") else "",
-        _prepares_failover=True,
+        _stage="stop",
     )
     command = commands.fitting("stop")
     if command is None:

@@ -13,31 +13,20 @@ from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.replication.members import replication_mode
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.queries.commands import Commands
-from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
+from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, FailoverStage, RecoveryStep, with_command
 from archlint.system.elements import Component
 
 
-def _step(do: str, *, afterwards: str = "", is_after_promotion: bool = True) -> RecoveryStep:
-    return RecoveryStep(
-        do,
-        command="",
-        cost=NO_COST,
-        undo=NOT_NEEDED,
-        by=ON_CALL,
-        afterwards=afterwards,
-        _prepares_failover=not is_after_promotion,
-        _finishes_failover=is_after_promotion,
-    )
+def _step(do: str, stage: FailoverStage = "finish") -> RecoveryStep:
+    return RecoveryStep(do, command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL, _stage=stage)
 
 
-_UNBLOCK = _step("if a standby is stuck or unreachable, unblock it and compare again", is_after_promotion=False)
+_UNBLOCK = _step("if a standby is stuck or unreachable, unblock it and compare again", "compare")
 _WITHOUT_IT = (
     "if you go on without it, you lose any acknowledged writes that only it has. "
     "Repoint it when it returns, or rebuild it if it is ahead of the new primary"
 )
-_CATCH_UP = _step(
-    "if you can read the old primary's log, apply the writes that the best standby lacks", is_after_promotion=False
-)
+_CATCH_UP = _step("if you can read the old primary's log, apply the writes that the best standby lacks", "compare")
 _REPOINT = _step("repoint the other standbys")
 _VERIFY = _step("check that the standbys replicate")
 _IF_MISSING = (

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Literal
+
 from msgspec import Struct
 from msgspec.structs import replace
 
@@ -12,6 +14,9 @@ NO_COST = "none"
 NOT_NEEDED = "not needed"
 ON_CALL = "whoever is on call"
 LOGS = "logs"
+
+type FailoverStage = Literal["stop", "compare", "finish"]
+"""The parts of a manual failover around the promotion. Each may have several steps."""
 
 
 class RecoveryStep(Struct, frozen=True):
@@ -37,17 +42,16 @@ class RecoveryStep(Struct, frozen=True):
     afterwards: str = ""
     _needs_no_undo: bool = False
     _loses_data: bool = False
-    _prepares_failover: bool = False
-    _finishes_failover: bool = False
+    _stage: FailoverStage | None = None
 
     @property
     def procedure(self) -> str:
         """Return its `kind`, or `failover` for a step that is only useful together with the promotion."""
-        return "failover" if self._prepares_failover or self._finishes_failover else self.kind
+        return "failover" if self._stage else self.kind
 
     @property
-    def follows_promotion(self) -> bool:
-        return self._finishes_failover
+    def stage(self) -> FailoverStage | None:
+        return self._stage
 
     @property
     def risks_data(self) -> bool:

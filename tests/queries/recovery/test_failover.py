@@ -163,7 +163,7 @@ def test_impact_lists_the_same_steps_in_the_same_order(ask, page):
     store = f"technology: mysql@8.4, nodes: 3, replication: semi-sync, {MANUAL}"
     expected = [step["do"] for step in page(store)["steps"] if step["is_first"]]
     listed = ask(f"db: {{{store}}}", "impact", "--down", "db:1")["first"]
-    # The steps after the promotion share one line.
+    # The steps of one stage share one line.
     parts = [part for step in listed for part in step.removeprefix("'db': ").partition(". ")[0].split("; ")]
     assert parts[: len(expected)] == expected
 
