@@ -7,86 +7,18 @@ tests/queries/runbook/runbook_commands.tsv names the test of each command.
 import contextlib
 import csv
 import json
-import os
 import re
-import shutil
-import socket
-import subprocess
-import tempfile
-import time
 from pathlib import Path
 
 import pytest
+
+from tests.support.processes import LOOPBACK, Processes, free_port, until
 
 pytestmark = pytest.mark.tier("ci")
 
 TABLE = Path(__file__).parents[1] / "queries" / "runbook" / "runbook_commands.tsv"
 MANUAL = "failover: {automatic: false}"
 AUTOMATIC = "failover: {automatic: true}"
-LOOPBACK = "127.0.0.1"
-PORTS = iter(range(20_000 + os.getpid() % 100 * 100, 32_000))
-"""Below those that the kernel gives to clients, so that none is taken before its server starts."""
-
-
-def until(condition):
-    """Waits for a server; no result depends on how long that takes."""
-    for _ in range(400):
-        if result := condition():
-            return result
-        time.sleep(0.05)
-    raise AssertionError("the server did not get there")
-
-
-def free_port():
-    for port in PORTS:
-        with socket.socket() as probe, contextlib.suppress(OSError):
-            probe.bind((LOOPBACK, port))
-            return port
-    raise AssertionError("no port is free")
-
-
-class Processes:
-    """Servers and sessions in a temporary folder. PostgreSQL refuses to run as root."""
-
-    def __init__(self):
-        self.folder = Path(tempfile.mkdtemp())
-        self.user = {"user": "nobody", "group": 65534, "extra_groups": []} if os.geteuid() == 0 else {}
-        if self.user:
-            shutil.chown(self.folder, "nobody")
-        self.options = {"cwd": self.folder, "env": {"PATH": os.environ["PATH"], "HOME": str(self.folder)}, "text": True}
-        self._started = []
-
-    def run(self, *arguments, check=True):
-        done = subprocess.run(list(map(str, arguments)), capture_output=True, timeout=90, **self.options, **self.user)
-        assert not (check and done.returncode), done.stdout + done.stderr
-        return done.stdout.strip()
-
-    def start(self, *arguments, output=subprocess.DEVNULL):
-        pipes = {"stdin": subprocess.PIPE, "stdout": output, "stderr": subprocess.STDOUT}
-        self._started.append(subprocess.Popen(list(map(str, arguments)), **pipes, **self.options, **self.user))
-        return self._started[-1]
-
-    def session(self, *arguments, sql):
-        """A client that has got `sql`, and stays connected."""
-        client = self.start(*arguments, output=subprocess.PIPE)
-        client.stdin.write(f"{sql}\n")
-        client.stdin.flush()
-        return client
-
-    def close(self):
-        for process in reversed(self._started):
-            # An immediate shutdown of PostgreSQL ends its children too.
-            process.send_signal(3 if process.args[0].endswith("postgres") else 9)
-            process.wait()
-            for pipe in filter(None, (process.stdin, process.stdout)):
-                pipe.close()
-        shutil.rmtree(self.folder)
-
-
-@pytest.fixture
-def processes():
-    with contextlib.closing(Processes()) as started:
-        yield started
 
 
 @pytest.fixture
@@ -96,7 +28,7 @@ def step(archlint, processes, request):
 
     def run(store, words, port, *, client, check=True, environment="", **filled):
         (page,) = json.loads(archlint(f"datastores: {{db: {{{store}}}}}", "runbook", "--format", "json"))["pages"]
-        (command,) = (one["command"] for one in page["steps"] if words in one["do"])
+        (command,) = {one["command"] for one in page["steps"] if words in one["do"]}
         printed.append(command)
         command, count = re.subn(r"\S+ -h \w+(?: -p 26379)?", " ".join(map(str, client(port))), command)
         assert count == 1 + command.count(" && ")
@@ -242,12 +174,15 @@ def test_postgresql_promotes_the_newest_standby(postgres, step):
     postgres.server.send_signal(3)
     postgres.server.wait()
 
-    positions = [run(MANUAL, "find the most up-to-date", port) for port in (old, new)]
-    assert postgres.ask("SELECT '{}'::pg_lsn < '{}'::pg_lsn".format(*positions), port=new) == "t"
+    positions = [int(run(MANUAL, "find the most up-to-date", port).partition("|")[0]) for port in (old, new)]
+    assert positions[0] < positions[1]
     assert run(AUTOMATIC, "confirm that it worked", new) == "f"
     assert run(MANUAL, "promote", new) == "t"
     assert run(AUTOMATIC, "confirm that it worked", new) == "t"
     assert postgres.ask("INSERT INTO orders VALUES (2); SELECT count(*) FROM orders", port=new) == "2"
+    postgres.ask(f"ALTER SYSTEM SET primary_conninfo = 'host={LOOPBACK} port={new} user=postgres'", port=old)
+    postgres.ask("SELECT pg_reload_conf()", port=old)
+    until(lambda: run(f"replication: async, {MANUAL}", "standbys replicate", new) == "walreceiver|streaming")
 
 
 class MariaDB:
@@ -320,7 +255,26 @@ def test_mariadb_ends_one_query(mariadb, step):
         assert report.communicate("SELECT 7;\n")[0].endswith("7\n")  # its connection stays
 
 
-def test_mariadb_promotes_a_standby(mariadb, step):
+def test_mariadb_shows_commits_that_wait_for_a_standby(mariadb, step):
+    def counts(technology):
+        store = f"technology: {technology}, nodes: 3, replication: semi-sync"
+        output = step(store, "wait for a semi-synchronous", primary, client=mariadb.client)
+        return re.findall(r"master_(\w+)\t(\d+)", output)
+
+    primary = mariadb.start("--rpl-semi-sync-master-timeout=4294967295")
+    standby = mariadb.start("--rpl-semi-sync-slave-enabled")
+    mariadb.ask(primary, "CREATE DATABASE shop; CREATE TABLE shop.orders (id INT)")
+    mariadb.ask(primary, "SET GLOBAL rpl_semi_sync_master_enabled = ON")
+    committer = mariadb.session(primary, "INSERT INTO shop.orders VALUES (1)")
+    until(lambda: counts("mariadb") == counts("mysql") == [("clients", "0"), ("wait_sessions", "1")])
+
+    source = f"MASTER_HOST='{LOOPBACK}', MASTER_PORT={primary}, MASTER_USER='root'"
+    mariadb.ask(standby, f"CHANGE MASTER TO {source}; START SLAVE")
+    assert committer.communicate()[0] == ""
+    assert counts("mariadb") == [("clients", "1"), ("wait_sessions", "0")]
+
+
+def test_mariadb_promotes_a_standby(mariadb, step, program):
     def run(technology, failover, words):
         store = f"technology: {technology}, mode: replication, nodes: 2, {failover}"
         # MariaDB has neither SET PERSIST nor super_read_only.
@@ -328,7 +282,10 @@ def test_mariadb_promotes_a_standby(mariadb, step):
         return step(store, words, standbys[technology], client=mariadb.client, **dialect)
 
     def has_applied_all(technology):
-        status = dict(re.findall(r"(\w+): (.*)", run(technology, MANUAL, "find the most up-to-date")))
+        output = run(technology, MANUAL, "find the most up-to-date")
+        if technology == "mariadb":
+            return output.split()[2:] == [mariadb.ask(primary, "SELECT @@gtid_binlog_pos"), "1"]
+        status = dict(re.findall(r"(\w+): (.*)", output))
         return status["Read_Master_Log_Pos"] == status["Exec_Master_Log_Pos"] == position
 
     primary = mariadb.start()
@@ -340,7 +297,12 @@ def test_mariadb_promotes_a_standby(mariadb, step):
     mariadb.ask(primary, "CREATE USER web@localhost; GRANT SELECT, INSERT ON shop.* TO web@localhost")
     position = mariadb.ask(primary, "SHOW MASTER STATUS").split()[1]
     until(lambda: all(map(has_applied_all, standbys)))
-    mariadb.servers[primary].kill()
+    for technology in ("mariadb", "mysql"):
+        store = f"technology: {technology}, nodes: 3, replication: async, {MANUAL}"
+        listed = step(store, "standbys replicate", primary, client=mariadb.client)
+        assert len(listed.splitlines()[1:]) == len(standbys)
+    step(store, ", stop the old", primary, client=lambda port: [program("mariadb-admin"), *mariadb.client(port)[1:-1]])
+    mariadb.servers[primary].wait(30)
 
     write = "INSERT INTO shop.orders VALUES (2); SELECT count(*) FROM shop.orders"
     for technology, port in standbys.items():
@@ -349,7 +311,7 @@ def test_mariadb_promotes_a_standby(mariadb, step):
         run(technology, MANUAL, "promote")
         assert run(technology, AUTOMATIC, "confirm that it worked").split() == ["accepts_writes", "1"]
         assert mariadb.ask(port, write, user="web") == "2"
-        assert run(technology, MANUAL, "find the most up-to-date") == ""  # no source to reconnect to
+        assert mariadb.ask(port, "SHOW SLAVE STATUS") == ""  # no source to reconnect to
         run(technology, f"replication: semi-sync, {MANUAL}", "promote")
         assert mariadb.ask(port, "SELECT @@rpl_semi_sync_master_enabled") == "1"
 
