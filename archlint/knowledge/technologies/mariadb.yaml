@@ -329,7 +329,7 @@ commands:
     source: *client
   - step: stop
     command: mariadb-admin -h OLD_PRIMARY shutdown
-    target: if it still answers
+    target: if it still answers. OLD_PRIMARY is the Master_Host in a standby's SHOW SLAVE STATUS
     condition: {mode: replication}
     versions: ">=10.5"
     not_for: [container, operated]
@@ -353,7 +353,8 @@ commands:
     command: >-
       gtid=$(mariadb -h STANDBY -Ne 'STOP SLAVE; SELECT @@gtid_slave_pos') && mariadb-binlog --start-position="$gtid"
       BINLOG_FILES | mariadb -h STANDBY --binary-mode
-    target: the most up-to-date standby. Run the command only once, on the old primary's host, without starting that server. BINLOG_FILES are its binary logs, such as DATA_DIR/mysql-bin.[0-9]*. If they are lost, use any relay log files that you copied. Needs mariadb-binlog 10.8 or later
+    target: the most up-to-date standby. Run the command on the old primary's host, without starting that server. BINLOG_FILES are the paths of the logs that its index file lists, such as DATA_DIR/mysqld-bin.index. If they are lost, use any relay log files that you copied. Needs mariadb-binlog 10.8 or later
+    afterwards: go on if it prints nothing, or "never reached expected GTID state", which means that these logs have nothing newer. Only repeat it if it couldn't open the files, because a second run applies the same writes again
     condition: {mode: replication}
     versions: ">=10.8"
     source: *client
@@ -368,7 +369,7 @@ commands:
   - step: failover
     command: mariadb -h STANDBY -e "STOP SLAVE; RESET SLAVE ALL; SET GLOBAL rpl_semi_sync_master_enabled = ON; SET GLOBAL read_only = OFF"
     target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log
-    afterwards: add rpl_semi_sync_master_enabled to its configuration, and remove read_only from there and its startup arguments, or a restart reverts them
+    afterwards: add rpl_semi_sync_master_enabled = ON to its configuration, and remove read_only from there and its startup arguments, or a restart reverts them
     condition: {mode: replication}
     versions: ">=10.5"
     source: *client
@@ -376,7 +377,7 @@ commands:
     command: >-
       mariadb -h STANDBY -e "STOP SLAVE; CHANGE MASTER TO MASTER_HOST = 'NEW_PRIMARY', MASTER_PORT = NEW_PORT,
       MASTER_USE_GTID = slave_pos; START SLAVE"
-    target: each other standby. It keeps its user and password. If the new primary ran without log_slave_updates, rebuild them instead, or they may silently lack rows
+    target: each other standby. It keeps its user and password. If @@log_slave_updates is 0 on the new primary, rebuild them instead, or they may silently lack rows
     condition: {mode: replication}
     versions: ">=10.5"
     source: *client
@@ -410,7 +411,7 @@ commands:
       --flush-privileges --ignore-table=mysql.gtid_slave_pos && echo "CHANGE MASTER TO MASTER_HOST = 'NEW_PRIMARY', MASTER_PORT = NEW_PORT, MASTER_USER = 'REPL_USER',
       MASTER_PASSWORD = 'REPL_PASSWORD', MASTER_USE_GTID = slave_pos; START SLAVE;") | mariadb -S SOCKET_FILE -u root
       --init-command='SET sql_log_bin = 0'
-    target: the same host, as root. SOCKET_FILE is the empty server's socket
+    target: the same host, as root. SOCKET_FILE is the empty server's socket, often /run/mysqld/mysqld.sock
     condition: {mode: replication}
     versions: ">=10.5"
     not_for: [container, operated]

@@ -501,7 +501,7 @@ commands:
   - step: failover
     command: mysql -h STANDBY -e "STOP SLAVE; RESET SLAVE ALL; SET GLOBAL rpl_semi_sync_master_enabled = ON; SET GLOBAL read_only = OFF"
     target: the most up-to-date standby, once it has applied its whole relay log, because the command deletes that log
-    afterwards: add rpl_semi_sync_master_enabled to its configuration, and remove read_only and super_read_only from there, its startup arguments and any persisted variables, or a restart reverts them
+    afterwards: add rpl_semi_sync_master_enabled = ON to its configuration, and remove read_only and super_read_only from there, its startup arguments and any persisted variables, or a restart reverts them
     condition: {mode: replication, versions: "<8.0.26"}
     source: *server
   - step: failover

@@ -34,7 +34,10 @@ _IF_MISSING = (
     "If none replicates, rebuild one before you repoint clients"
 )
 _CLIENTS = _step("repoint clients")
-_MOVE_ADDRESS = "First move it to the new primary (DNS, proxy or virtual IP), and restart clients that don't reconnect"
+_MOVE_ADDRESS = (
+    "First move it to the new primary (DNS, proxy or virtual IP), and restart clients that don't reconnect. "
+    "The command must then show that this address accepts writes"
+)
 _REBUILD = _step("rebuild the old primary as a standby")
 _KEEP_DATA = "Keep its old data, which may have the only copy of some writes. If its host is gone, use a new one"
 _RELOAD = _step("load the new primary's data into it")
