@@ -303,6 +303,12 @@ class Finding(Struct, frozen=True, kw_only=True):
     - `loses_store` means that all of a datastore's data is at risk, which sorts before losing the latest writes.
     - `traits` are added to the check's traits.
 
+    SLO verdicts, if the check has a trait that `archlint slo` reads:
+
+    - `affects` lists the elements whose requests or messages are harmed. It defaults to the call, publish or consumer
+      that the check visits, and otherwise to `at`. If it is empty, the finding changes no verdict.
+    - `delay` is the longest that work waits, in seconds. A flow with a longer `completion` target isn't affected.
+
     Missing information and assumptions:
 
     - `unstated` names the unset safeguard that the finding is about. Never use it for an explicit `none`. The profile
@@ -372,6 +378,8 @@ class Finding(Struct, frozen=True, kw_only=True):
     limit: float | None = None
     former_key: str = ""
     quoted: tuple[str, ...] = ()
+    affects: tuple[Element, ...] | None = None
+    delay: float | None = None
 
     def __post_init__(self) -> None:
         if not isinstance(self.at, Element):

@@ -15,7 +15,7 @@ from archlint.analysis.values import Known
 from archlint.system.elements import NONE, Broker, Component, Consume, Element, Publish, Topic, stated
 lazy from archlint.analysis.analyses import Analyses
 lazy from archlint.analysis.primitives.joint_writes import is_reconciled
-lazy from archlint.analysis.unhandled_messages import Deadline, end_of_deliveries, unhandled
+lazy from archlint.analysis.unhandled_messages import Deadline, end_of_deliveries, survived_outage, unhandled
 
 ORDINARY_OUTAGE = MANUAL_REPAIR
 """Seconds of an outage that messages should outlast."""
@@ -80,18 +80,9 @@ def early_ends(consume: Consume, analyses: Analyses) -> Iterator[Deadline]:
     waiting_deadlines = unhandled(analyses, consume, topic).deadlines if has_age_limit else ()
     deadlines = [deadline for deadline in waiting_deadlines if deadline.limit == "age"]
     if has_delivery_limit and (delivery_limit := end_of_deliveries(analyses, consume, topic)):
-        deadlines.append(replace(delivery_limit, after=_start_of_last_attempt(consume, delivery_limit)))
+        after = None if delivery_limit.after is None else survived_outage(consume, delivery_limit)
+        deadlines.append(replace(delivery_limit, after=after))
     for deadline in deadlines:
         seconds_until_reached = deadline.after or 0.0
         if deadline.fate == "dropped" and seconds_until_reached < ORDINARY_OUTAGE:
             yield deadline
-
-
-def _start_of_last_attempt(consume: Consume, given_up: Deadline) -> float | None:
-    """Return the seconds from the first attempt to the last, which is the longest outage that a message survives."""
-    # The deadline's `amount` is the number of deliveries, and `after` is their total duration.
-    if given_up.after is None or not given_up.amount:
-        return given_up.after
-    delays = (given_up.amount - 1) * (consume.spec.retry_delay or 0.0)
-    attempt_duration = (given_up.after - delays) / given_up.amount
-    return given_up.after - attempt_duration

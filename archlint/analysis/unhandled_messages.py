@@ -233,6 +233,17 @@ def seconds_until(deadline: Deadline) -> float:
     return deadline.after
 
 
+def survived_outage(consume: Consume, deadline: Deadline) -> float:
+    """Return the seconds of the longest outage that a message survives. For deliveries, that is until the last one."""
+    seconds = seconds_until(deadline)
+    if deadline.limit != "deliveries" or not deadline.amount:
+        return seconds
+    # The deadline's `amount` is the number of deliveries, and `after` is their total duration.
+    delays = (deadline.amount - 1) * (consume.spec.retry_delay or 0.0)
+    attempt_duration = (seconds - delays) / deadline.amount
+    return seconds - attempt_duration
+
+
 def _seconds_until_first_deadline(messages: Unhandled) -> float:
     return min(map(seconds_until, messages.deadlines), default=math.inf)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from itertools import product
 
 from msgspec import Struct
 
@@ -15,15 +16,28 @@ from archlint.analysis.load.consumers import sharing
 from archlint.analysis.replication.recovery import node_failover_time, recovery_time, repair_of
 from archlint.analysis.requests.flow_reach import FlowReach
 from archlint.analysis.requests.slo_scope import window_of
-from archlint.analysis.requests.started_work import background_steps
+from archlint.analysis.requests.started_work import background_steps, work_started_by
 from archlint.analysis.requests.units import units_of
-from archlint.analysis.unhandled_messages import end_of_deliveries
+from archlint.analysis.unhandled_messages import Deadline, survived_outage, unhandled
 from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.values import Known
 from archlint.analysis.work_outages import arrival_rate, catch_up_after_outage, stopping_failure, tolerated_downtime
 from archlint.engine.findings.places import route_of
 from archlint.plugin import show
-from archlint.system.elements import Call, Component, Consume, Element, External, Flow, Service, stated
+from archlint.system.elements import (
+    Call,
+    Component,
+    Consume,
+    Element,
+    External,
+    Flow,
+    Publish,
+    Service,
+    Topic,
+    Transaction,
+    given,
+    stated,
+)
 
 
 class LongOutage(Struct, frozen=True):
@@ -46,7 +60,20 @@ def long_outages(flow: Flow, work: Collection[Element], target: float, analyses:
     for part in work:
         if isinstance(part, Consume):
             yield from _long_backlog(part, flow, target, analyses)
-            yield from _exhausted_deliveries(part, reach, flow, target, analyses)
+            yield from _abandoned_messages(part, reach, flow, analyses)
+
+
+def background_elements(flow: Flow, analyses: Analyses) -> set[Element]:
+    """Return the elements that the flow's background work needs, from its publishes to the last call."""
+    work = work_started_by([(flow, given(flow.entry))])
+    reach = FlowReach(units_of(flow.system), [flow])
+    components = {*_needed_in_background(work, analyses), *(part for part in work if work[part].is_later)}
+    messaging = (part for part in work if isinstance(part, Publish | Topic | Consume))
+    brokers = (part.broker for part in work if isinstance(part, Topic))
+    calls = (part for part in work if isinstance(part, Call) and part.caller in components)
+    edges = (edge for part in work if isinstance(part, Component) for edge in part.outgoing)
+    sagas = (edge.item for edge in edges if isinstance(edge.item, Transaction) and not edge.hard)
+    return {*filter(reach.needing, (*components, *calls)), *messaging, *brokers, *sagas}
 
 
 def _needed_in_background(work: Collection[Element], analyses: Analyses) -> list[Component]:
@@ -56,14 +83,18 @@ def _needed_in_background(work: Collection[Element], analyses: Analyses) -> list
     for part in work:
         if isinstance(part, Consume) and part.topic is not None:
             needed += graph.needed_by([part.topic])
-            # The services of one consumer group take over from each other.
-            first, *others = (graph.needed_by([member.consumer]) for member in sharing(part))
-            needed += (component for component in first if all(component in other for other in others))
+            needed += _needed_by_group(part, analyses)
         elif isinstance(part, Call) and part.spec.asynchronous:
             needed += graph.needed_by(part.targets)
         elif isinstance(part, Component):
             needed += graph.needed_by(background_steps(part))
     return list(dict.fromkeys(needed))
+
+
+def _needed_by_group(consume: Consume, analyses: Analyses) -> list[Component]:
+    """Return the components that all services of a consumer group need. The services take over from each other."""
+    first, *others = (analyses.promises.graph.needed_by([member.consumer]) for member in sharing(consume))
+    return [component for component in first if all(component in other for other in others)]
 
 
 def _long_recoveries(component: Component, target: float, analyses: Analyses) -> Iterator[LongOutage]:
@@ -101,27 +132,67 @@ def _long_repair(component: Component, flow: Flow, target: float, analyses: Anal
     if repair is None:
         yield from _unknown_repair(component, downtime, flow, target)
     elif _outlasts(repair, target, downtime, flow):
-        yield LongOutage(f"an outage of '{component.label}' lasts {show(repair, 's')} on average")
+        yield LongOutage(_repair_text(component, repair))
 
 
-def _exhausted_deliveries(
-    consume: Consume, reach: FlowReach, flow: Flow, target: float, analyses: Analyses
-) -> Iterator[LongOutage]:
-    """Yield the outages of the consumer's dependencies that use up the deliveries of a message within the target."""
-    deadline = None if consume.topic is None else end_of_deliveries(analyses, consume, consume.topic)
-    if deadline is None or deadline.after is None or not exceeds(target, deadline.after):
+def _abandoned_messages(consume: Consume, reach: FlowReach, flow: Flow, analyses: Analyses) -> Iterator[LongOutage]:
+    """Yield the outages in which messages are dead-lettered or dropped. They never finish, so no error budget helps."""
+    if consume.topic is None:
         return
     graph = analyses.promises.graph
     needed = graph.needed_by([consume.consumer])
+    called = graph.needed_by(callee for call in consume.consumer.calls for callee in call.targets if callee in needed)
     # A consumer that is down, or whose host is, takes no messages. Only its failing calls use up deliveries.
-    called = (callee for call in consume.consumer.calls for callee in call.targets if callee in needed)
-    for component in filter(reach.needing, graph.needed_by(called)):
-        repair = repair_of(component)
-        if repair is not None and _outlasts(repair, deadline.after, _downtime(component, flow, analyses), flow):
-            yield LongOutage(
-                f"an outage of '{component.label}' lasts {show(repair, 's')} on average, "
-                f"but '{consume.consumer.label}' gives up on a message after {show(deadline.after, 's')}"
-            )
+    for components, is_running in ((called, True), (_needed_by_group(consume, analyses), False)):
+        deadlines = unhandled(analyses, consume, consume.topic, is_running=is_running).deadlines
+        for deadline, component in product(deadlines, filter(reach.needing, components)):
+            yield from _outages_beyond(deadline, component, consume, flow, analyses)
+
+
+def _outages_beyond(
+    deadline: Deadline, component: Component, consume: Consume, flow: Flow, analyses: Analyses
+) -> Iterator[LongOutage]:
+    """Yield the outages of a component that last until the consumer's messages reach the deadline."""
+    if deadline.fate == "refused":  # the messages in the topic stay
+        return
+    if deadline.after is None:
+        if deadline.limit == "deliveries" and (outage := _declared_outage(component, 0.0, flow, analyses)):
+            field = route_of(consume, "retry_delay" if deadline.amount else "max_deliveries")
+            yield LongOutage(f"{outage}, and messages may run out of deliveries. Set `{field}`", is_question=True)
+        return
+    wait = survived_outage(consume, deadline)
+    outages = [outage.reason for outage in _long_recoveries(component, wait, analyses) if not outage.is_question]
+    for outage in filter(None, (_declared_outage(component, wait, flow, analyses), *outages)):
+        yield LongOutage(f"{outage}, but {_deadline_text(consume, deadline, wait)}")
+
+
+def _declared_outage(component: Component, wait: float, flow: Flow, analyses: Analyses) -> str:
+    """Describe the component's recovery time, or else its declared downtime, if it exceeds `wait` seconds; or ""."""
+    repair = repair_of(component)
+    if repair is not None:
+        return _repair_text(component, repair) if exceeds(repair, wait) else ""
+    downtime = _downtime(component, flow, analyses) or 0.0
+    return _downtime_text(component, downtime, flow) if exceeds(downtime, wait) else ""
+
+
+def _repair_text(component: Component, repair: float) -> str:
+    return f"an outage of '{component.label}' lasts {show(repair, 's')} on average"
+
+
+def _downtime_text(component: Component, downtime: float, flow: Flow) -> str:
+    return f"'{component.label}' may be down for {show(downtime, 's')} in {show(window_of(flow), 's')}"
+
+
+def _deadline_text(consume: Consume, deadline: Deadline, wait: float) -> str:
+    """Return when messages are given up, and what becomes of them."""
+    if deadline.limit != "deliveries":
+        limit = f"'{given(consume.topic).label}' holds only {show(wait, 's')} of messages"
+    elif wait:
+        limit = f"'{consume.consumer.label}' tries a message for the last time after {show(wait, 's')}"
+    else:
+        limit = f"'{consume.consumer.label}' tries a message only once"
+    fate = "wait for a redrive" if deadline.fate == "dead letters" else "may be lost"
+    return f"{limit}, so messages {fate}"
 
 
 def _downtime(component: Component, flow: Flow, analyses: Analyses) -> float | None:
@@ -142,14 +213,11 @@ def _outlasts(repair: float, wait: float, downtime: float | None, flow: Flow) ->
 
 def _unknown_repair(component: Component, downtime: float | None, flow: Flow, target: float) -> Iterator[LongOutage]:
     """Yield a question about the recovery time, unless all the downtime fits in the target or the error budget."""
-    name = f"'{component.label}'"
     if downtime is None:
         if isinstance(component, External):  # other components recover as their instances do
-            yield _repair_question(component, f"work stops while {name} is down")
+            yield _repair_question(component, f"work stops while '{component.label}' is down")
     elif exceeds(downtime, target) and not exceeds(tolerated_downtime(flow), downtime):
-        yield _repair_question(
-            component, f"{name} may be down for {show(downtime, 's')} in {show(window_of(flow), 's')}"
-        )
+        yield _repair_question(component, _downtime_text(component, downtime, flow))
 
 
 def _repair_question(component: Component, risk: str, field: str = "own.repair") -> LongOutage:

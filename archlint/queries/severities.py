@@ -71,8 +71,12 @@ def objectives_severity(objectives: Objectives) -> Severity | None:
 
 
 def _is_at_risk(flow: FlowSloResult) -> bool:
-    """Return whether a failure may overload the flow, or its best-case chance of meeting the SLO is below `SURE`."""
+    """Return whether a known risk leaves a target open, or the best-case chance of meeting the SLO is below `SURE`."""
     if flow.overloading and not flow.met:
+        return True
+    if flow.completion and flow.completion.met is None and not flow.completion.lacks_data:
+        return True
+    if any(finding.target != "error budget" for finding in flow.findings):  # the chance counts such events
         return True
     if flow.kept is None:
         return False

@@ -15,7 +15,7 @@ OpenField = Literal["access", "consumes", "every", "slo.completion"]
 class Trait(StrEnum):
     """Tells archlint how to treat a check or a finding. docs/reference/plugin-api.md lists each trait's effect.
 
-    A finding inherits its check's traits, and can add its own. The first four apply before any finding exists, so they
+    A finding inherits its check's traits, and can add its own. The first eight apply before any finding exists, so they
     only work in `@check`.
     """
 
@@ -36,6 +36,16 @@ class Trait(StrEnum):
     """The check finds components that nothing calls."""
     NOT_IGNORABLE = auto()
     """Only a waiver or a baseline can suppress the check's findings."""
+
+    # Of a whole check, which `slo` runs before it calls a target met. So it does with `OVERLOAD` and `LOSES_DATA`.
+    FAILS_REQUESTS = auto()
+    """At the declared load, and with nothing down, requests or messages that need the element fail."""
+    SLOWS_REQUESTS = auto()
+    """A latency target is or can be missed. The finding or one of its `related` entries points at that target."""
+    SPENDS_BUDGET = auto()
+    """One event causes downtime. The exposure is that downtime divided by the error budget."""
+    DELAYS_WORK = auto()
+    """Background work that needs the element can be late, stuck or lost, such as after a failure."""
 
     # Capacity.
     OVERLOAD = auto()

@@ -39,7 +39,7 @@ lazy from archlint.checks.limits.limit_findings import finding_of, with_nodes_fo
     mentions=LIMIT_KEYS,
     harm=3,
     when=4,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.SHARED_BUDGET),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.SHARED_BUDGET, Trait.FAILS_REQUESTS),
     limit_kind="hard",
     purpose=WITHIN_LIMIT,
     rises=(Rise(7, WARNING, ERROR),),
@@ -100,7 +100,7 @@ def hard_limit_exceeded(component: Component, analyses: Analyses) -> Iterator[Fi
     mentions=LIMIT_KEYS,
     harm=3,
     when=3,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.SHARED_BUDGET),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.SHARED_BUDGET, Trait.FAILS_REQUESTS),
     limit_kind="quota",
     purpose=WITHIN_LIMIT,
 )

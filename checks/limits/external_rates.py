@@ -49,7 +49,7 @@ def _has_rate_limit(external: External) -> bool:
     states=("rate_limit", "capacity"),
     harm=3,
     when=4,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.SHARED_BUDGET),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.SHARED_BUDGET, Trait.FAILS_REQUESTS),
     purpose=WITHIN_LIMIT,
 )
 def external_rate_limit_below_demand(external: External, analyses: Analyses) -> Iterator[Finding]:

@@ -434,7 +434,15 @@ def _crash_finding(system: System, name: str, spec: ChangeSpec, flow: Flow, cras
     )
 
 
-@check("OPS037", "first-step-too-large", severity=WARNING, mentions=("changes",), harm=2, when=3)
+@check(
+    "OPS037",
+    "first-step-too-large",
+    severity=WARNING,
+    mentions=("changes",),
+    harm=2,
+    when=3,
+    traits=(Trait.SPENDS_BUDGET,),
+)
 def first_step_too_large(system: System, analyses: Analyses) -> Iterator[Finding]:
     """The first rollout stage reaches so many users that one bad change uses up the error budget.
 

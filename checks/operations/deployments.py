@@ -52,6 +52,7 @@ lazy from archlint.checks.operations.probe_fields import field_of_probe
     mentions=("scheduling",),
     harm=4,
     when=4,
+    traits=(Trait.FAILS_REQUESTS,),
 )
 def service_selects_nothing(service: Service | Datastore | Cache | Broker, analyses: Analyses) -> Iterator[Finding]:
     """A Kubernetes Service selects no pods, so every request to it fails.

@@ -70,7 +70,15 @@ BUSY_AT_MOST = 60.0
 """Seconds for which one request may take all free capacity, if no SLO or lag limit applies."""
 
 
-@check("OPS070", "schema-change-at-scale", severity=WARNING, mentions=("changes", "schema_changes"), harm=3, when=2)
+@check(
+    "OPS070",
+    "schema-change-at-scale",
+    severity=WARNING,
+    mentions=("changes", "schema_changes"),
+    harm=3,
+    when=2,
+    traits=(Trait.SPENDS_BUDGET,),
+)
 def schema_change_at_scale(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """A schema change blocks users while it rewrites the data.
 
@@ -344,6 +352,7 @@ def _states_per_request_max(edge: Call | Publish) -> bool:
     harm=2,
     when=3,
     rises=(Rise(9, WARNING, WARNING),),
+    traits=(Trait.DELAYS_WORK,),
 )
 def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     """One request fans out into so many writes that all other requests queue behind them.
@@ -434,6 +443,7 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
             + ")."
         ),
         related=(Related(target, "receives the fan-out", "capacity"),),
+        delay=time,
     )
 
 

@@ -101,6 +101,7 @@ def _has_dead_letters(consume: Consume) -> bool:
         "short-retention": "a dead-letter queue with shorter retention than its source",
         "skipped-records": "a stream-processing function that drops failed records",
     },
+    traits=(Trait.DELAYS_WORK,),
 )
 def dead_letter_missing(subject: Consume | Topic, analyses: Analyses) -> Iterator[Finding]:
     """A poison message keeps a consumer busy, or crashes it repeatedly.
@@ -257,6 +258,7 @@ def _unwatched_dead_letters_finding(topic: Topic, dead_letters: Topic) -> Findin
         traits=(Trait.PRACTICE,),
         cause="dead letters without an alert",
         caused_by=broken_alarm and Related(*broken_alarm),
+        affects=(),
     )
 
 
@@ -328,6 +330,7 @@ def _short_dead_letter_retention_findings(topic: Topic, queues: list[Topic]) -> 
             rule="short-retention",
             cause="dead letters expire early",
             when=1,
+            affects=(),
         )
 
 
@@ -481,7 +484,7 @@ def _poison_message_severity(
     applies=_may_give_up,
     harm=2,
     when=3,
-    traits=(Trait.PRACTICE,),
+    traits=(Trait.PRACTICE, Trait.DELAYS_WORK),
 )
 def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """A poison message blocks later messages for longer than the allowed lag.
@@ -575,6 +578,7 @@ def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Find
         formula="time blocked = max_deliveries x lease" + (" + delays between deliveries" if delays else ""),
         clears=(Clear("lease", shorter_lease.value, shorter_lease.text, WARNING),) if shorter_lease.value else (),
         remedy=_shorter_block_remedy(consume, deliveries, lease, allowed),
+        delay=blocked,
     )
 
 
@@ -624,7 +628,16 @@ def _blocked_forever_finding(consume: Consume, max_lag: float) -> Finding:
     )
 
 
-@check("OPS121", "delivery-refused", severity=WARNING, core=True, mentions=("refused_by",), harm=4, when=4)
+@check(
+    "OPS121",
+    "delivery-refused",
+    severity=WARNING,
+    core=True,
+    mentions=("refused_by",),
+    harm=4,
+    when=4,
+    traits=(Trait.DELAYS_WORK,),
+)
 def delivery_refused(queue: Broker, analyses: Analyses) -> Iterator[Finding]:
     """A topic doesn't have permission to deliver to a subscribed queue.
 
@@ -673,4 +686,5 @@ def delivery_refused(queue: Broker, analyses: Analyses) -> Iterator[Finding]:
                 mistake=True,
                 remedy=remedy,
                 cause="delivery refused",
+                affects=(queue,),
             )

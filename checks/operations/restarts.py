@@ -35,7 +35,7 @@ MAX_NAMED = 3
     mentions=("restart",),
     harm=4,
     when=3,
-    traits=(Trait.WHOLE_HOST, Trait.PRACTICE),
+    traits=(Trait.WHOLE_HOST, Trait.PRACTICE, Trait.DELAYS_WORK),
 )
 def not_started_again(system: System, analyses: Analyses) -> Iterator[Finding]:
     """A component stays down after a crash or host reboot.

@@ -67,7 +67,7 @@ class _AffectedFlow(Struct, frozen=True):
     when=3,
     rises=(Rise(2, INFO, ERROR),),
     purpose=NOT_ALL_AT_ONCE,
-    traits=(Trait.MASKED_BY_NEIGHBOURS,),
+    traits=(Trait.MASKED_BY_NEIGHBOURS, Trait.SPENDS_BUDGET),
 )
 def change_class_not_staged(system: System, analyses: Analyses) -> Iterator[Finding]:
     """A bad change reaches all users at once.

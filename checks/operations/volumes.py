@@ -29,7 +29,7 @@ from archlint.plugin import (
     mentions=("disk.persistent",),
     harm=5,
     when=3,
-    traits=(Trait.LOST_VOLUME,),
+    traits=(Trait.LOST_VOLUME, Trait.DELAYS_WORK),
 )
 def data_lost_with_its_instance(store: Datastore | Broker, analyses: Analyses) -> Iterator[Finding]:
     """A datastore or broker loses its data when its instance is replaced.

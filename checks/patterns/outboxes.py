@@ -24,6 +24,7 @@ from archlint.plugin import (
     Related,
     Remedy,
     Topic,
+    Trait,
     check,
     either,
     quoted_edit,
@@ -41,6 +42,7 @@ from archlint.system.elements import patterns_of
     applies=lambda publish: publish.is_relayed,
     harm=5,
     when=3,
+    traits=(Trait.DELAYS_WORK,),
 )
 def outbox_incomplete(publish: Publish, analyses: Analyses) -> Iterator[Finding]:
     """Messages can be lost after they leave the outbox.

@@ -28,6 +28,7 @@ from archlint.plugin import (
     Known,
     NotApplicable,
     Related,
+    Trait,
     Unknown,
     check,
     edit,
@@ -52,6 +53,7 @@ def _may_need_all_answers(call: Call) -> bool:
     mentions=("partial_results", "parallel"),
     harm=3,
     when=4,
+    traits=(Trait.FAILS_REQUESTS,),
 )
 def scatter_gather_all_or_nothing(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """A request needs every call in a fan-out to succeed, so it fails too often.
@@ -259,6 +261,7 @@ def _may_batch(consume: Consume) -> bool:
     mentions=("batch", "lambda"),
     harm=2,
     when=4,
+    traits=(Trait.DELAYS_WORK,),
 )
 def batch_delay_over_objective(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """A consumer waits so long for a full batch that it misses its lag target.
@@ -313,6 +316,7 @@ def batch_delay_over_objective(consume: Consume, analyses: Analyses) -> Iterator
         clears=(Clear("batch.delay", allowed, show(allowed, "s"), ERROR),),
         remedy="Set `batch.delay` to " + edit("batch.delay", show(allowed / 2, "s")) + " or less.",
         related=(Related(lag_limit.at, "sets the allowed lag", lag_limit.field),),
+        delay=delay,
     )
 
 

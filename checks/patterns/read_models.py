@@ -21,6 +21,7 @@ from archlint.plugin import (
     Iterator,
     Related,
     System,
+    Trait,
     check,
     either,
     given,
@@ -175,6 +176,7 @@ def _lag_finding(
     mentions=("projections",),
     harm=3,
     when=2,
+    traits=(Trait.SPENDS_BUDGET,),
 )
 def no_fallback_to_the_write_side(system: System, analyses: Analyses) -> Iterator[Finding]:
     """Rebuilding a read model takes down the pages that depend on it.

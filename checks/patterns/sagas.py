@@ -42,6 +42,7 @@ from archlint.plugin import (
     Related,
     Service,
     Topic,
+    Trait,
     Transaction,
     Unknown,
     check,
@@ -144,7 +145,15 @@ def _first_step_that_can_fail(transaction: Transaction, steps: list[tuple[int, A
     return None
 
 
-@check("PAT021", "saga-step-without-timeout", severity=WARNING, applies=_is_saga, harm=4, when=2)
+@check(
+    "PAT021",
+    "saga-step-without-timeout",
+    severity=WARNING,
+    applies=_is_saga,
+    harm=4,
+    when=2,
+    traits=(Trait.DELAYS_WORK,),
+)
 def saga_step_without_timeout(transaction: Transaction, analyses: Analyses) -> Iterator[Finding]:
     """A saga can wait forever at a step while earlier steps hold resources.
 
@@ -329,7 +338,16 @@ def _runs_on_workflow_engine(transaction: Transaction) -> bool:
     return orchestrator is not None and _is_workflow_engine(orchestrator)
 
 
-@check("PAT023", "saga-without-durable-state", severity=ERROR, core=True, applies=_is_saga, harm=5, when=3)
+@check(
+    "PAT023",
+    "saga-without-durable-state",
+    severity=ERROR,
+    core=True,
+    applies=_is_saga,
+    harm=5,
+    when=3,
+    traits=(Trait.DELAYS_WORK,),
+)
 def saga_without_durable_state(transaction: Transaction, analyses: Analyses) -> Iterator[Finding]:
     """A restart loses the state of running sagas.
 

@@ -23,6 +23,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     System,
+    Trait,
     check,
     show,
     stated,
@@ -36,6 +37,7 @@ from archlint.plugin import (
     mentions=("kind", "runs-as-sidecar"),
     harm=2,
     when=4,
+    traits=(Trait.SLOWS_REQUESTS,),
 )
 def sidecar_overhead_over_budget(system: System, analyses: Analyses) -> Iterator[Finding]:
     """Sidecars add so much latency that a flow misses its SLO.

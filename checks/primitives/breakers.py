@@ -395,7 +395,7 @@ def _strictest_availability(call: Call, analyses: Analyses) -> Promise | None:
     harm=2,
     when=2,
     causes=("target.fallback",),
-    traits=(Trait.PRACTICE,),
+    traits=(Trait.PRACTICE, Trait.SPENDS_BUDGET),
 )
 def breaker_without_fallback(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """An open circuit breaker takes down a flow for longer than its SLO allows.

@@ -161,7 +161,7 @@ def _has_backing_store(cache: Cache) -> bool:
     applies=_has_backing_store,
     harm=3,
     when=2,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.MASKED_BY_NEIGHBOURS),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MASKED_BY_NEIGHBOURS, Trait.DELAYS_WORK),
     rises=(Rise(10, INFO, ERROR), Rise(10, WARNING, ERROR)),
 )
 def cold_cache_overloads_store(cache: Cache, analyses: Analyses) -> Iterator[Finding]:

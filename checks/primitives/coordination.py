@@ -38,6 +38,7 @@ from archlint.plugin import (
     Remedy,
     Rise,
     Topic,
+    Trait,
     Unknown,
     check,
     edit,
@@ -187,6 +188,7 @@ def election_timeout_against_rtt(store: Datastore | Broker, analyses: Analyses) 
     harm=5,
     when=3,
     rises=(Rise(2, WARNING, ERROR),),
+    traits=(Trait.DELAYS_WORK,),
 )
 def lock_without_timeout_or_fencing(lock: Lock, analyses: Analyses) -> Iterator[Finding]:
     """A lock can stay held forever, or have two holders at once.
@@ -268,6 +270,7 @@ def lock_without_timeout_or_fencing(lock: Lock, analyses: Analyses) -> Iterator[
             ),
             summary=f"'{lock.name}' lock can have two holders",
             rule="two-holders",
+            affects=(),
             severity=WARNING if _only_saves_work(lock) else None,
             remedy=(
                 "Issue an increasing fencing token to each holder, "

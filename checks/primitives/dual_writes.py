@@ -91,7 +91,7 @@ LONGEST_TTL = 86400.0
     when=3,
     causes=("publisher.outbox",),
     rises=(Rise(5, INFO, WARNING), Rise(6, INFO, ERROR)),
-    traits=(Trait.PRACTICE,),
+    traits=(Trait.PRACTICE, Trait.DELAYS_WORK),
 )
 def dual_write(edge: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     """A crash can leave a database and its messages out of sync.

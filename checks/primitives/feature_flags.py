@@ -17,6 +17,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     System,
+    Trait,
     check,
     either,
     given,
@@ -36,7 +37,16 @@ def _has_temporary_flags(system: System) -> bool:
     return any(change.temporary_flags is not None for change in system.manifest.changes.values())
 
 
-@check("PRM200", "no-kill-switch", severity=WARNING, applies=_states_flags, mentions=("flags",), harm=2, when=2)
+@check(
+    "PRM200",
+    "no-kill-switch",
+    severity=WARNING,
+    applies=_states_flags,
+    mentions=("flags",),
+    harm=2,
+    when=2,
+    traits=(Trait.SPENDS_BUDGET,),
+)
 def no_kill_switch(system: System, analyses: Analyses) -> Iterator[Finding]:
     """Without a kill switch, rolling back a bad change uses up the whole error budget.
 

@@ -92,6 +92,7 @@ def _ships_a_copy(call: Call, copy: Component, source: Component) -> bool:
     harm=4,
     when=4,
     causes=("target.writes",),
+    traits=(Trait.FAILS_REQUESTS,),
 )
 def writes_to_replicas(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """A component writes to a read replica.

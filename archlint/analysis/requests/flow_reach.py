@@ -51,9 +51,13 @@ class FlowReach:
         units = (Unit(part, via=use) for part in (component, *component.hosted) for use in uses)
         return self._flows_at(units, self._has_no_alternative)
 
-    def waiting_for(self, components: Iterable[Component]) -> int:
-        """Return the flows whose requests fail immediately without one of the components."""
-        return self._flows_at(components, self._fails_request)
+    def waiting_for(self, elements: Iterable[Element]) -> int:
+        """Return the flows whose requests fail immediately without one of the elements."""
+        return self._flows_at(elements, self._fails_request)
+
+    def calling(self, element: Element) -> int:
+        """Return the flows that reach the element before they respond, including by optional calls and fallbacks."""
+        return self._flows_at(_with_parts(element), _is_before_response)
 
     def _flows_at(self, places: Iterable[Element | Unit], follows: _Follows | None) -> int:
         """Return the bit mask of the flows that reach any of the places, over the steps that `follows` accepts."""
@@ -138,6 +142,11 @@ class WriteReach(FlowReach):
     def _made_without_reads(self) -> set[Element | None]:
         """Return the calls, publishes and other elements that some flow reaches without passing through a read."""
         return {step.item for step, _ in self._units.walk(self._starts, _may_write)}
+
+
+def _is_before_response(step: Step) -> bool:
+    is_asynchronous = isinstance(step.item, Call) and step.item.spec.asynchronous
+    return not (is_asynchronous or isinstance(step.item, Consume) or is_background_work(step))
 
 
 def _access_of(step: Step) -> str | None:

@@ -23,6 +23,8 @@ def caveats(flow: FlowSloResult) -> Iterator[str]:
     """Yield the caveats on the flow's results: known risks, what leaves a verdict open, and then lesser gaps."""
     yield from map(_overload_note, flow.saturated[:1])
     yield from (f"Not in the estimate: {risk}" for risk in _uncounted_risks(flow))
+    # The row for completion already shows its finding.
+    yield from dict.fromkeys(finding.reason for finding in flow.findings if finding.target != "completion")
     if flow.rests_on == "published SLAs":
         yield from _sla_notes(flow)
         yield "Providers usually beat their SLA, so set the availability you measure (`measured.availability`)"

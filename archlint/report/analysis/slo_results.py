@@ -91,6 +91,7 @@ def uncounted_risk(flow: FlowSloResult) -> str:
         "weaker dependency SLOs": flow.promising_less,
         "hung instances": flow.hanging,
         "timeouts": flow.timing_out,
+        "failing requests": flow.finding_on("availability"),
         "overload after a failure": flow.overloading,
     }
     return next((name for name, found in risks.items() if found), "")
@@ -151,11 +152,12 @@ def _verdict(met: bool | None, *, lacks_data: bool, is_estimate: bool = False) -
 
 
 def availability_result(flow: FlowSloResult) -> SloRow:
-    verdict = _verdict(flow.met, lacks_data=_lacks_availability_data(flow), is_estimate=flow.uses_default_rates)
+    is_estimate = flow.uses_default_rates or flow.finding_on("error budget") is not None
+    verdict = _verdict(flow.met, lacks_data=_lacks_availability_data(flow), is_estimate=is_estimate)
     basis = "expected"
     if flow.met is None and (risk := uncounted_risk(flow)):
         basis = f"excluding {risk}"
-    elif verdict == LIKELY or flow.rests_on == "default failure rates":
+    elif (flow.met and flow.uses_default_rates) or flow.rests_on == "default failure rates":
         basis = "from default failure rates"
     estimate = rounded_estimate(flow)
     detail = unknown_text(flow.missing) if estimate is None else f"{estimate.text} {basis}"
@@ -225,9 +227,8 @@ def target_results(flow: FlowSloResult) -> Iterator[SloRow]:
         detail = unknown_text(flow.full_missing) if estimate is None else f"{estimate.text} expected"
         if at_slas := _lower_range(flow.full_at_slas, flow.full, flow.full_answers):
             detail += f", {at_slas.text} at provider SLAs"
-        verdict = _verdict(
-            flow.full_met, lacks_data=_lacks_availability_data(flow), is_estimate=flow.full_uses_default_rates
-        )
+        lacks_data = _lacks_availability_data(flow) and not flow.finding_on("full answers")
+        verdict = _verdict(flow.full_met, lacks_data=lacks_data, is_estimate=flow.full_uses_default_rates)
         yield SloRow("Full responses", f"{detail} (SLO {nines(flow.full_answers)})", verdict)
     if completion := flow.completion:
         detail = f"{completion.reason} (SLO {show(completion.target, 's')})"

@@ -64,6 +64,7 @@ NAMED = 4
     hides=("OPS030", "OPS037"),
     harm=3,
     when=3,
+    traits=(Trait.SPENDS_BUDGET,),
 )
 def changes_spend_the_budget(system: System, analyses: Analyses) -> Iterator[Finding]:
     """Bad changes alone use most of a flow's error budget.
@@ -251,7 +252,7 @@ class Repair(Struct, frozen=True):
     hides=("OPS032",),
     harm=2,
     when=2,
-    traits=(Trait.MASKED_BY_NEIGHBOURS,),
+    traits=(Trait.MASKED_BY_NEIGHBOURS, Trait.SPENDS_BUDGET),
 )
 def promise_needs_automation(system: System, analyses: Analyses) -> Iterator[Finding]:
     """One manual recovery uses more than the whole error budget.

@@ -61,7 +61,7 @@ def _is_hosted(component: Component) -> bool:
     mentions=("capacity", "pool", "consumes", "pools-connections", "clients", "runs_on"),
     harm=3,
     when=2,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN, Trait.DELAYS_WORK),
     rises=(Rise(9, INFO, WARNING), Rise(9, WARNING, WARNING)),
     rules={
         "instance": "too little capacity with one instance down",
@@ -179,7 +179,8 @@ def _host_finding(loss: HostLoss, usage: Usage, remedy: Remedy, analyses: Analys
         formula="capacity left = (instances at peak - instances on the fullest node) x capacity per instance",
         remedy=remedy,
         related=(Related(loss.host, "hosts it", instances_field(loss.host)),),
-        covers=isinstance(guest, Service),  # more replicas also cover the loss of a single one
+        covers=isinstance(guest, Service),
+        affects=tuple(usage.consumes) or None,  # more replicas also cover the loss of a single one
     )
 
 
@@ -218,6 +219,7 @@ def _shortage_finding(component: Component, shortage: Shortage, resources: list[
         clears=(Clear(field, needed.value, needed.text, INFO),) if is_fixed and usage.resource == "rate" else (),
         remedy=_remedy_on_host(component, resources, analyses)
         or _run_more(component, shortage, resources, analyses) + ", so the rest have headroom at peak when one fails.",
+        affects=tuple(usage.consumes) or None,
     )
 
 

@@ -62,7 +62,7 @@ def _may_need_a_quorum(component: Component) -> bool:
     when=1,
     purpose="To keep quorum when one failure domain goes down",
     rises=(Rise(2, INFO, WARNING),),
-    traits=(Trait.MASKED_BY_NEIGHBOURS,),
+    traits=(Trait.MASKED_BY_NEIGHBOURS, Trait.SPENDS_BUDGET),
 )
 def quorum_lost_with_a_domain(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """Losing one zone or rack breaks a cluster's quorum and takes down a flow.

@@ -21,6 +21,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Remedy,
+    Trait,
     Unknown,
     check,
     either,
@@ -31,7 +32,15 @@ from archlint.plugin import (
 lazy from archlint.analysis.replication.strong_writes import StrongWrite, StrongWrites
 
 
-@check("LAW012", "cross-region-strong-consistency-budget", severity=ERROR, mentions=("topology",), harm=2, when=4)
+@check(
+    "LAW012",
+    "cross-region-strong-consistency-budget",
+    severity=ERROR,
+    mentions=("topology",),
+    harm=2,
+    when=4,
+    traits=(Trait.SLOWS_REQUESTS,),
+)
 @with_default_round_trips
 def cross_region_strong_consistency_budget(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """A strongly consistent cross-region write exceeds its timeout or latency SLO.

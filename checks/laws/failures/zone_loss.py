@@ -50,7 +50,7 @@ def _is_in_several_zones(service: Service) -> bool:
     harm=3,
     when=1,
     causes=("component.capacity",),
-    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN, Trait.DELAYS_WORK),
     purpose="To handle peak load with one zone down",
 )
 def no_capacity_after_zone_loss(service: Service, analyses: Analyses) -> Iterator[Finding]:

@@ -60,7 +60,7 @@ def _may_span_zones(component: Component) -> bool:
     mentions=("zones",),
     harm=2,
     when=1,
-    traits=(Trait.GROWS_WITH_LOAD,),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.DELAYS_WORK),
     rises=(Rise(9, INFO, WARNING), Rise(9, WARNING, WARNING)),
 )
 def resource_short_after_zone_loss(component: Component, analyses: Analyses, options: Ports) -> Iterator[Finding]:
@@ -165,6 +165,7 @@ def _shortage_finding(component: Component, shortage: Shortage, analyses: Analys
         key=usage.resource,
         lost=overloading_losses(component, healthy, analyses),
         assumes=usage.basis.assumes,
+        affects=tuple(usage.consumes) or None,
     )
 
 

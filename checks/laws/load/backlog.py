@@ -71,7 +71,7 @@ Consumers that need longer are more than 80% busy without any outage.
     applies=lambda consume: consume.topic is not None,
     harm=2,
     when=2,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN, Trait.MASKED_BY_NEIGHBOURS),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN, Trait.MASKED_BY_NEIGHBOURS, Trait.DELAYS_WORK),
     rises=(Rise(9, WARNING, WARNING),),
 )
 def drain_time_after_outage(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
@@ -237,6 +237,7 @@ def _manual_repair_finding(consume: Consume, lag: float) -> Finding | None:
             "Set `max_lag` to " + edit("max_lag", round_up(time, "s").text) + ", if messages can wait that long",
         ),
         key="lag",
+        delay=time,
     )
 
 
@@ -260,6 +261,7 @@ def _long_outage_finding(consume: Consume, stopped: Component, time: RecoveryTim
         remedy=either(f"{advice} automatically within {show(lag, 's')}", "Raise `max_lag`"),
         related=(Related(stopped, f"takes {show(repair, 's')} to recover", time.field),),
         key="lag",
+        delay=repair,
     )
 
 
@@ -414,6 +416,7 @@ def _slow_catch_up_finding(outage: _Outage, group: Usage, flow: Flow | None, ana
             + " (`per_instance`)",
         ),
         related=() if flow is None else (Related(flow, "sets the completion SLO", "slo.completion"),),
+        delay=catch_up.outage,
     )
 
 
@@ -478,6 +481,7 @@ def _late_completion_finding(outage: _Outage, slo: Promise, slow_group: Usage | 
         remedy=either(f"Restart '{consume.consumer.label}' automatically, and alert on its lag", relax_slo),
         related=(Related(consume, "processes the flow's messages"),),
         key=consume.name,
+        delay=catch_up.outage,
     )
 
 

@@ -264,7 +264,7 @@ def _memory_size_clear(size: float) -> Clear:
     mentions=("hottest_key", "keys", "zipf", "is-a-cdn"),
     harm=3,
     when=4,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.READ_LIMIT),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.READ_LIMIT, Trait.FAILS_REQUESTS),
     rises=(Rise(4, INFO, WARNING),),
 )
 def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:

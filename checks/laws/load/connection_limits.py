@@ -74,7 +74,7 @@ def _sets_limit_or_pool_size(server: Component) -> bool:
     mentions=("pool", "connections"),
     harm=3,
     when=3,
-    traits=(Trait.SHARED_BUDGET,),
+    traits=(Trait.SHARED_BUDGET, Trait.FAILS_REQUESTS),
     limit_kind="connections",
     purpose=WITHIN_CONNECTION_LIMIT,
 )
@@ -267,7 +267,8 @@ def _full_scale_finding(
         covers=True,
         related=tuple(Related(pool.call, _describe_pool(pool), "pool.size") for pool in pools if pool.deploying),
         harm=4 if not unpooled and at_full_scale >= 2 * accepted else None,  # even half-full pools reach the limit
-        when=4 if is_certain else None,  # most urgent: it happens at the declared load
+        when=4 if is_certain else None,
+        affects=(),  # most urgent: it happens at the declared load
     )
 
 
@@ -388,6 +389,7 @@ def _peak_crowding_finding(store: Component, crowding: Crowded, analyses: Analys
         shares=(f"connections of {store.label}",),
         related=(Related(store, f"accepts {show(crowding.most, 'connections')}", "connections.max"),),
         key=store.name,
+        affects=(store,),
     )
 
 

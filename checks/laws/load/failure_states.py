@@ -68,7 +68,7 @@ def _may_be_overloaded(component: Component) -> bool:
     mentions=("any_of", "fallback", "failover.to"),
     harm=3,
     when=2,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN, Trait.DELAYS_WORK),
 )
 def failure_state_overload(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """When one component fails, its load overloads the component that takes over.

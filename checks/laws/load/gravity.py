@@ -25,6 +25,7 @@ from archlint.plugin import (
     Service,
     Severity,
     System,
+    Trait,
     Unknown,
     check,
     either,
@@ -227,7 +228,15 @@ def _smaller_size_clears(
     yield Clear(costliest.field, size.value, size.text, severity)
 
 
-@check("LAW071", "chatty-across-regions", severity=ERROR, mentions=("topology", *LATENCY_GOALS), harm=2, when=4)
+@check(
+    "LAW071",
+    "chatty-across-regions",
+    severity=ERROR,
+    mentions=("topology", *LATENCY_GOALS),
+    harm=2,
+    when=4,
+    traits=(Trait.SLOWS_REQUESTS,),
+)
 @with_default_round_trips
 def chatty_across_regions(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Cross-region round trips alone exceed the latency SLO.

@@ -41,6 +41,7 @@ from archlint.plugin import (
     Remedy,
     Service,
     Severity,
+    Trait,
     Unknown,
     check,
     edit,
@@ -72,6 +73,7 @@ def _is_single_request_call(call: Call) -> bool:
     harm=2,
     when=4,
     causes=("target.latency",),
+    traits=(Trait.SLOWS_REQUESTS,),
 )
 def slo_tighter_than_dependency(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """A single dependency is slower than its caller's latency SLO.
@@ -275,6 +277,7 @@ def _latency_slos(component: Component) -> Iterator[tuple[Flow | Component, Late
     mentions=LATENCY_GOALS,
     harm=2,
     when=4,
+    traits=(Trait.SLOWS_REQUESTS,),
 )
 @with_default_round_trips
 def flow_latency_over_budget(component: Component, analyses: Analyses) -> Iterator[Finding]:

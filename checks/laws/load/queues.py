@@ -32,7 +32,12 @@ from archlint.analysis.load.overload.mitigations import limit_in_flight, sheds_l
 from archlint.analysis.load.plausibility import Backlog, MoreConsumers, SharedService, believe
 from archlint.analysis.load.rate_limits import limiters
 from archlint.analysis.load.rates.offered_load import Load
-from archlint.analysis.load.topics.consumer_demand import peak_for_consumer, rate_within_lag, rate_within_length
+from archlint.analysis.load.topics.consumer_demand import (
+    longest_wait,
+    peak_for_consumer,
+    rate_within_lag,
+    rate_within_length,
+)
 from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.operations.buffers import length_of
 from archlint.analysis.protections.ceilings import CONSUMERS_THROTTLED
@@ -429,6 +434,7 @@ def _measured_lag_finding(consume: Consume, analyses: Analyses) -> Finding | Non
             "If the consumers were too slow, add more (`instances`). If they had stopped, restart them automatically."
         ),
         related=(Related(allowed.at, "sets the allowed lag", allowed.field),),
+        delay=lag,
     )
 
 
@@ -560,6 +566,7 @@ def _uneven_consumers_finding(consume: Consume, active: int, pace: Pace, analyse
         formula="arrival rate x partitions on the busiest consumer / total partitions",
         remedy=_advise_consumers(consume, rate / pace.rate, analyses) + ".",
         assumes=pace.assumes,
+        delay=longest_wait(given(consume.topic), analyses.load, group.limit),
     )
 
 
@@ -589,6 +596,7 @@ def _slow_service_finding(consume: Consume, analyses: Analyses) -> Finding | Non
         evidence=(Evidence("peak rate in", needed, "/s"), Evidence("rate out", served, "/s")),
         formula="processing rate = replicas x rate per replica",
         remedy=scale_to(service, int(at_least(needed / usage.each / NEAR).value)) + ".",
+        affects=tuple(service.consumes),
     )
 
 
@@ -603,6 +611,7 @@ def _peak_backlog_finding(
 ) -> Finding:
     """Return the warning that a backlog grows at peak, since the consumers handle less than `needed_rate`."""
     effect = f"The backlog grows by {show(peak - active * per_consumer, '/s')}"
+    delay = None
     if lag is not None:
         group = consumer_usage(consume, load)
         imbalance = 1.0 if group is None else group.imbalance
@@ -611,7 +620,9 @@ def _peak_backlog_finding(
         # A peak of length T leaves (peak - capacity) T messages, which are (peak / capacity - 1) T late.
         time = lag * limit / (peak - limit)
         effect += f", and {whose} exceeds {show(lag, 's')} after {show(time, 's')} of peak load"
-    return _growing_backlog_finding(consume, peak, active, per_consumer, WARNING, effect, needed_rate)
+        delay = longest_wait(given(consume.topic), load, limit)
+    finding = _growing_backlog_finding(consume, peak, active, per_consumer, WARNING, effect, needed_rate)
+    return replace(finding, delay=delay)
 
 
 def _growing_backlog_finding(

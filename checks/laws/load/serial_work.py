@@ -315,7 +315,9 @@ def _writer_clears(store: Datastore, writes: float, capacity: float) -> Iterator
         yield Clear("load.writes", allowed_writes.value, allowed_writes.text, WARNING)
 
 
-@check("LAW042", "serialised-on-a-lock-or-row", severity=ERROR, core=True, harm=3, when=4)
+@check(
+    "LAW042", "serialised-on-a-lock-or-row", severity=ERROR, core=True, harm=3, when=4, traits=(Trait.FAILS_REQUESTS,)
+)
 def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Finding]:
     """Contention on a single lock or hot row limits throughput.
 

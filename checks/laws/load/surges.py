@@ -88,7 +88,7 @@ def _may_have_latency_objective(service: Service) -> bool:
     harm=2,
     when=4,
     causes=("component.capacity",),
-    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN, Trait.SLOWS_REQUESTS),
 )
 def queueing_delay_over_slo(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Requests queue for a free worker for longer than the latency SLO allows.

@@ -31,6 +31,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Service,
+    Trait,
     Unknown,
     check,
     either,
@@ -56,6 +57,7 @@ def _fans_out(call: Call) -> bool:
     harm=2,
     when=4,
     causes=("target.latency",),
+    traits=(Trait.SLOWS_REQUESTS,),
 )
 def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """A request fans out to many calls, and the slowest one breaks its latency SLO.

@@ -44,7 +44,7 @@ def _is_used_pooler(component: Component) -> bool:
     mentions=("kind", "pools-connections"),
     harm=4,
     when=4,
-    traits=(Trait.SHARED_BUDGET,),
+    traits=(Trait.SHARED_BUDGET, Trait.FAILS_REQUESTS),
     purpose=WITHIN_CONNECTION_LIMIT,
 )
 def sessions_exceed_pooler(pooler: Component, analyses: Analyses) -> Iterator[Finding]:

@@ -5,12 +5,20 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.consumers import sharing
 from archlint.common.phrases import listed
-from archlint.plugin import WARNING, Component, Consume, Finding, Iterator, NotApplicable, Related, check, given
+from archlint.plugin import WARNING, Component, Consume, Finding, Iterator, NotApplicable, Related, Trait, check, given
 
 _MAX_NAMED = 4
 
 
-@check("LAW055", "consumer-group-of-several-teams", severity=WARNING, core=True, harm=5, when=4)
+@check(
+    "LAW055",
+    "consumer-group-of-several-teams",
+    severity=WARNING,
+    core=True,
+    harm=5,
+    when=4,
+    traits=(Trait.DELAYS_WORK,),
+)
 def consumer_group_of_several_teams(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """Two teams share a consumer group, so each gets only some of the messages.
 

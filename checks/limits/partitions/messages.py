@@ -59,6 +59,7 @@ from archlint.plugin import (
     Citation,
     Clear,
     Component,
+    Element,
     Evidence,
     Finding,
     Severity,
@@ -79,9 +80,21 @@ _ADVICE_ON_PARTITIONS = tuple(
 def finding_of(overload: Overload, severity: Severity, analyses: Analyses) -> Finding:
     finding = _finding_by_cause(overload, severity, analyses)
     traits = access_traits(lane.access for lane in _full_lanes_of_store(overload))
-    finding = replace(finding, severity=severity, traits=finding.traits + traits)
+    finding = replace(finding, severity=severity, traits=finding.traits + traits, affects=_affected_by(overload))
     finding = with_shortfalls(finding, _shortfalls(overload, analyses))
     return asking_for_split(finding) if overload.may_be_split else finding
+
+
+def _affected_by(overload: Overload) -> tuple[Element, ...] | None:
+    """Return the consumers if only they fall behind, nothing if the peak may fit, and otherwise None."""
+    if overload.rise is not None or isinstance(overload, SkewedKey | TooFewValues):
+        return ()
+    if isinstance(overload, StickyPartition) and isinstance(overload.component, Topic):
+        return tuple(overload.component.consumers)
+    if isinstance(overload, HotPartition | TooFewPartitions):
+        consumes = [lane.consume for lane in (overload.lane, *overload.full_lanes)]
+        return tuple(filter(None, consumes)) if all(consumes) else None
+    return None
 
 
 def _full_lanes_of_store(overload: Overload) -> tuple[Lane, ...]:
@@ -676,4 +689,5 @@ def finding_of_other_key(topic: Component, shortfall: Shortfall) -> Finding:
             "Update `partition_key` to describe the key the publishers use",
             "Change the publishers' `key` to match `partition_key`",
         ),
+        affects=(),
     )

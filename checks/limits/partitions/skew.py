@@ -27,7 +27,7 @@ def may_have_hotspot(component: Component) -> bool:
     mentions=("partition_key", "key", "indexes.keys"),
     harm=3,
     when=4,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.FAILS_REQUESTS),
     rises=(Rise(3, WARNING, ERROR), Rise(7, WARNING, ERROR), Rise(9, INFO, WARNING), Rise(9, ERROR, ERROR)),
 )
 def hot_partition(component: Component, analyses: Analyses) -> Iterator[Finding]:

@@ -54,7 +54,7 @@ def _pinning_server(topic: Component) -> Component | None:
     mentions=LIMIT_KEYS,
     harm=3,
     when=4,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.FAILS_REQUESTS),
     rises=(Rise(3, WARNING, ERROR), Rise(4, INFO, WARNING)),
 )
 def partition_rate(component: Component, analyses: Analyses) -> Iterator[Finding]:

@@ -58,6 +58,7 @@ from archlint.plugin import (
     Remedy,
     Rise,
     Service,
+    Trait,
     Unknown,
     check,
     edit,
@@ -116,6 +117,7 @@ class _Cutoff(NamedTuple):
     causes=("call.timeout", "component.deadline"),
     purpose="To stop processing once the caller has timed out",
     rises=(Rise(7, WARNING, ERROR),),
+    traits=(Trait.DELAYS_WORK,),
 )
 def function_timeout_below_its_work(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A function or gateway times out before a request can finish.

@@ -33,6 +33,7 @@ from archlint.plugin import (
     Remedy,
     Severity,
     Topic,
+    Trait,
     Unknown,
     check,
     edit,
@@ -50,7 +51,16 @@ They show a message to consumers only when that many replicas have it, whatever 
 """
 
 
-@check("LIM101", "kafka-rf-over-brokers", severity=ERROR, core=True, applies=states_technology, harm=4, when=4)
+@check(
+    "LIM101",
+    "kafka-rf-over-brokers",
+    severity=ERROR,
+    core=True,
+    applies=states_technology,
+    harm=4,
+    when=4,
+    traits=(Trait.FAILS_REQUESTS,),
+)
 def kafka_rf_over_brokers(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
     """A Kafka topic's replication factor exceeds the number of brokers.
 
@@ -154,6 +164,7 @@ def _too_few_brokers_finding(broker: Broker, nodes: int, factor: SettingValue, e
     harm=3,
     when=3,
     causes=("broker.copies",),
+    traits=(Trait.DELAYS_WORK,),
 )
 def kafka_min_isr_stops_writes(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     """A Kafka topic needs every replica in sync, so one failure blocks writes.

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.technology import LIMIT_KEYS, may_have_limits
-from archlint.plugin import ERROR, Cache, Component, Datastore, Finding, NotApplicable, Unknown, check
+from archlint.plugin import ERROR, Cache, Component, Datastore, Finding, NotApplicable, Trait, Unknown, check
 lazy from archlint.analysis.limits.comparison import Breach, Comparison
 lazy from archlint.checks.limits.technologies.transport_findings import finding_of
 
@@ -31,6 +31,7 @@ def _may_limit_message_size(component: Component) -> bool:
     mentions=LIMIT_KEYS,
     harm=3,
     when=3,
+    traits=(Trait.FAILS_REQUESTS,),
 )
 def message_over_transport_limit(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A message exceeds the size limit of a broker, protocol or gateway.

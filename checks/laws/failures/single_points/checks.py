@@ -57,7 +57,7 @@ lazy from archlint.checks.fixes.node_counts import nodes_for_guests
     harm=3,
     when=3,
     causes=("component.loss",),
-    traits=(Trait.SINGLE_INSTANCE,),
+    traits=(Trait.SINGLE_INSTANCE, Trait.SPENDS_BUDGET),
     rises=(
         Rise(2, INFO, WARNING),
         Rise(3, WARNING, ERROR),
@@ -212,7 +212,7 @@ def _worst_of(losses: list[StopsFlows]) -> StopsFlows:
     harm=3,
     when=1,
     causes=("component.loss",),
-    traits=(Trait.FAILURE_DOMAIN,),
+    traits=(Trait.FAILURE_DOMAIN, Trait.SPENDS_BUDGET),
     rises=(Rise(2, INFO, WARNING), Rise(4, INFO, WARNING)),
 )
 def single_zone(component: Component, analyses: Analyses) -> Iterator[Finding]:
@@ -289,7 +289,7 @@ def single_zone(component: Component, analyses: Analyses) -> Iterator[Finding]:
     core=True,
     harm=3,
     when=1,
-    traits=(Trait.FAILURE_DOMAIN,),
+    traits=(Trait.FAILURE_DOMAIN, Trait.SPENDS_BUDGET),
     rises=(Rise(2, INFO, WARNING), Rise(4, INFO, WARNING)),
 )
 def shared_failure_domain(component: Component, analyses: Analyses) -> Iterator[Finding]:
