@@ -53,6 +53,10 @@ class Completion(Struct, frozen=True):
         """Return whether only missing data leaves the verdict open."""
         return self._lacks_data
 
+    @property
+    def has_no_known_risk(self) -> bool:
+        return bool(self.met) or self._lacks_data
+
 
 class _Delay(Struct, frozen=True):
     """A reason why the target is or may be missed. With `is_question`, it asks for a missing value."""

@@ -74,7 +74,7 @@ def _is_at_risk(flow: FlowSloResult) -> bool:
     """Return whether a known risk leaves a target open, or the best-case chance of meeting the SLO is below `SURE`."""
     if flow.overloading and not flow.met:
         return True
-    if flow.completion and flow.completion.met is None and not flow.completion.lacks_data:
+    if flow.completion and not flow.completion.has_no_known_risk:
         return True
     if any(finding.target != "error budget" for finding in flow.findings):  # the chance counts such events
         return True

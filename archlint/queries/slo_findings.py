@@ -7,7 +7,7 @@ Ignores, waivers and the configured selection don't apply, because the facts hol
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from functools import cache, partial
+from functools import cache
 from typing import Literal
 
 from msgspec import Struct
@@ -53,7 +53,9 @@ class SloFindings:
         self._units = units_of(flows[0].system)
         self._reach = FlowReach(self._units, flows)
         self._write_reach = WriteReach(self._units, flows)
-        self._raised = cache(partial(_warnings_of, analyses.without_default_load))
+        self._analyses = analyses.without_default_load
+        self._raised = cache(self._run)
+        self._has_completion = any(stated(analyses.promises.objective(flow), "completion") for flow in flows)
 
     def on_availability(self, flow: Flow) -> TargetFinding | None:
         failing = self._harming(flow, self._raised(_FAILING), self._waiting_for)
@@ -74,7 +76,7 @@ class SloFindings:
 
     def on_completion(self, flow: Flow, background: Collection[Element], target: float) -> TargetFinding | None:
         """Return the worst finding on the elements of the flow's `background` work, or on what its requests need."""
-        lost_data = self._raised((Trait.LOSES_DATA,), _holds_messages)
+        lost_data = self._raised((Trait.LOSES_DATA,))
         candidates = (*self._raised(_FAILING), *self._raised((Trait.DELAYS_WORK,)), *lost_data)
         delaying = (
             raised
@@ -84,6 +86,15 @@ class SloFindings:
         )
         # A request that fails never starts its work.
         return _worst("completion", (*delaying, *self._harming(flow, self._raised(_FAILING), self._waiting_for)))
+
+    def _run(self, traits: tuple[Trait, ...]) -> list[Raised]:
+        """Return the warnings and errors of the checks with one of these traits, on what the flows use."""
+        # Lost data in a datastore is a matter of its RPO.
+        return _warnings_of(self._analyses, traits, _holds_messages if Trait.LOSES_DATA in traits else self._is_used)
+
+    def _is_used(self, subject: Element) -> bool:
+        flows_at = self._reach.using if self._has_completion else self._reach.calling
+        return subject.component is None or bool(flows_at(subject.component))
 
     def _harming(
         self, flow: Flow, all_raised: Iterable[Raised], flows_at: Callable[[Element], int]
@@ -120,9 +131,7 @@ class SloFindings:
         return bool(flows & self._units.origins.of(flow))
 
 
-def _warnings_of(
-    analyses: Analyses, traits: tuple[Trait, ...], is_subject: Callable[[Element], bool] | None = None
-) -> list[Raised]:
+def _warnings_of(analyses: Analyses, traits: tuple[Trait, ...], is_subject: Callable[[Element], bool]) -> list[Raised]:
     """Run the checks with one of these traits, and return their warnings and errors, except on limits that hold."""
     registry = load_registry(deferred=True)
     checks = [check for check in registry.checks if check.default and not set(traits).isdisjoint(check.traits)]

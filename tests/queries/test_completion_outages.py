@@ -109,9 +109,12 @@ def test_an_sla_sets_how_often_a_declared_outage_happens(ask):
 @pytest.mark.parametrize(
     ("bank", "deliveries", "is_required", "met"),
     [
-        ("{sla: 99%, own: {repair: 5m}}", 3, True, None),  # 86 outages, each 3.5m too long: 5h of a 43m budget
-        ("{sla: 99%, own: {repair: 5m}}", 12, True, True),  # deliveries last 6m
-        ("{sla: 99.99%, own: {repair: 5m}}", 3, True, True),  # one outage, 3.5m too long
+        ("{sla: 99%, own: {repair: 5m}}", 3, True, None),  # the last delivery starts after 1m
+        ("{sla: 99%, own: {repair: 5m}}", 10, True, None),  # after 4.5m
+        ("{sla: 99%, own: {repair: 5m}}", 11, True, True),  # after 5m
+        ("{sla: 99.99%, own: {repair: 5m}}", 3, True, None),  # the error budget brings no message back
+        ("{sla: 99.95%}", 44, True, None),  # after 21.5m, and the SLA allows 21.6m
+        ("{sla: 99.95%}", 45, True, True),
         ("{sla: 99%, own: {repair: 5m}}", 3, False, True),
     ],
 )
@@ -119,3 +122,25 @@ def test_messages_must_have_deliveries_left_after_a_repair(ask, bank, deliveries
     consume = f"{{from: queues/invoices, per_instance: 200/s, lease: 30s, max_deliveries: {deliveries}}}"
     values = (f"services.worker.consumes=[{consume}]", f"services.worker.calls=[{{to: bank, required: {is_required}}}]")
     assert completion_with_bank(ask, bank, *values)["met"] is met
+
+
+@pytest.mark.parametrize(("retention", "met"), [("40m", None), ("50m", True)])
+def test_messages_must_outlast_an_outage_that_the_error_budget_covers(ask, retention, met):
+    values = (f"brokers.queues.topics.invoices.retention={retention}",)
+    assert completion_with_bank(ask, "{sla: 99.99%, own: {repair: 45m}}", *values)["met"] is met
+
+
+@pytest.mark.parametrize(("deliveries", "met"), [(3, None), (5, True)])
+def test_messages_must_have_deliveries_left_after_a_failover(ask, deliveries, met):
+    consume = f"{{from: queues/invoices, per_instance: 200/s, lease: 30s, max_deliveries: {deliveries}}}"
+    store = "{nodes: 2, failover: {automatic: true, time: 90s}}"
+    completion = completion_with_bank(ask, store, f"services.worker.consumes=[{consume}]", section="datastores")
+    assert completion["met"] is met
+
+
+def test_an_unknown_time_between_deliveries_is_asked_for(ask):
+    consume = "{from: queues/invoices, per_instance: 200/s, max_deliveries: 3}"
+    values = ("brokers.queues={topics: {invoices: {}}}", f"services.worker.consumes=[{consume}]")
+    completion = completion_with_bank(ask, "{sla: 99.95%}", *values)
+    assert completion["met"] is None
+    assert "retry_delay`" in completion["reason"]

@@ -39,6 +39,7 @@ from archlint.plugin import (
     Known,
     Network,
     NotApplicable,
+    Related,
     Remedy,
     Service,
     Severity,
@@ -80,7 +81,7 @@ def _can_have_utilisation(component: Component) -> bool:
     harm=3,
     when=4,
     causes=("component.capacity",),
-    traits=(Trait.GROWS_WITH_LOAD, Trait.OVERLOAD, Trait.MARGIN),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.OVERLOAD, Trait.MARGIN, Trait.SLOWS_REQUESTS),
     asks="access",
 )
 def utilisation(component: Component, analyses: Analyses) -> Iterator[Finding]:
@@ -295,6 +296,7 @@ def _strain_finding(service: Service, station: Station, count: int, analyses: An
         effect = f"Above {show(BUSY, 'fraction')}, bursts cause queueing"
         exposure = busy / BUSY
         wait_evidence: tuple[Evidence, ...] = ()
+        targets: tuple[Related, ...] = ()
     else:
         is_balanced = station.method in ("round-robin", "least-connections")
         arrivals = f"{station.method} load balancing" if is_balanced else "random arrivals"
@@ -304,6 +306,8 @@ def _strain_finding(service: Service, station: Station, count: int, analyses: An
         )
         exposure = wait / station.slack if station.slack else busy / BUSY
         wait_evidence = (Evidence("p99 wait", wait, "s"), Evidence("slack", station.slack, "s"))
+        limits = (limit for limit in analyses.objectives.latency_at(service) if limit.name == "p99")
+        targets = tuple(Related(limit.at, "sets the SLO", limit.field) for limit in limits)
     return Finding(
         at=service,
         field=replica_count_field(service),
@@ -319,6 +323,8 @@ def _strain_finding(service: Service, station: Station, count: int, analyses: An
         clears=tuple(_utilisation_clears(service, station, count, WARNING)),
         remedy=_advise_replicas(service, station, analyses) + ".",
         harm=2,
+        related=targets,
+        affects=(),
     )
 
 

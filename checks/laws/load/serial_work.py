@@ -160,6 +160,7 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
         summary=f"{show(serial, 'fraction')} serial work limits '{service.label}' to {show(ceiling, '/s')}",
         message=f"'{service.label}' has a load of {at_least_text}{show(offered, '/s')} {when}, {comparison}",
         exposure=offered / capacity if is_over else offered / (NEAR * ceiling),
+        affects=None if is_over else (),
         evidence=(
             Evidence("peak load", offered, "/s"),
             Evidence("rate of one", rate, "/s"),
@@ -400,4 +401,5 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
             + (implied_edit("rate", at_most(rate / parts, "/s").text) if parts else ""),
         ),
         harm=overload_harm(utilisation),
+        affects=tuple(filter(None, map(lock.system.components.get, lock.spec.holders or ()))),
     )
