@@ -307,7 +307,8 @@ class Finding(Struct, frozen=True, kw_only=True):
 
     - `affects` lists the elements whose requests or messages are harmed. It defaults to the call, publish or consumer
       that the check visits, and otherwise to `at`. If it is empty, the finding changes no verdict.
-    - `delay` is the longest that work waits, in seconds. A flow with a longer `completion` target isn't affected.
+    - `delay` is the longest that work waits, in seconds. It then decides on a `completion` target, instead of an
+      exposure above 1.
 
     Missing information and assumptions:
 

@@ -82,7 +82,7 @@ class SloFindings:
             raised
             for raised in candidates
             if any(element in background and self._is_counted(flow, raised, element) for element in _affected(raised))
-            and (raised.finding.delay is None or exceeds(raised.finding.delay, target))
+            and _is_late(raised, target)
         )
         # A request that fails never starts its work.
         return _worst("completion", (*delaying, *self._harming(flow, self._raised(_FAILING), self._waiting_for)))
@@ -100,7 +100,7 @@ class SloFindings:
         self, flow: Flow, all_raised: Iterable[Raised], flows_at: Callable[[Element], int]
     ) -> Iterator[Raised]:
         """Yield the findings that name the flow, or that name no flow and affect its requests."""
-        for raised in all_raised:
+        for raised in filter(_is_beyond_limit, all_raised):
             if named := _flows_named(raised.finding):
                 # Each analysis creates its own flow for a service's SLO.
                 is_harmed = any((other.system, other.path) == (flow.system, flow.path) for other in named)
@@ -132,7 +132,7 @@ class SloFindings:
 
 
 def _warnings_of(analyses: Analyses, traits: tuple[Trait, ...], is_subject: Callable[[Element], bool]) -> list[Raised]:
-    """Run the checks with one of these traits, and return their warnings and errors, except on limits that hold."""
+    """Run the checks with one of these traits, and return their warnings and errors."""
     registry = load_registry(deferred=True)
     checks = [check for check in registry.checks if check.default and not set(traits).isdisjoint(check.traits)]
     checker = SystemChecker(
@@ -146,8 +146,16 @@ def _warnings_of(analyses: Analyses, traits: tuple[Trait, ...], is_subject: Call
         is_reached=is_subject,
     )
     outcomes = checker.run(checks)
-    warnings = (raised for raised in (*outcomes.raised, *outcomes.subsumed) if raised.severity >= WARNING)
-    return [raised for raised in warnings if raised.finding.exposure is None or exceeds(raised.finding.exposure, 1.0)]
+    return [raised for raised in (*outcomes.raised, *outcomes.subsumed) if raised.severity >= WARNING]
+
+
+def _is_beyond_limit(raised: Raised) -> bool:
+    """Return whether the finding is more than a warning that a limit is near."""
+    return raised.finding.exposure is None or exceeds(raised.finding.exposure, 1.0)
+
+
+def _is_late(raised: Raised, target: float) -> bool:
+    return _is_beyond_limit(raised) if raised.finding.delay is None else exceeds(raised.finding.delay, target)
 
 
 def _worst(target: Target, all_raised: Iterable[Raised]) -> TargetFinding | None:

@@ -67,6 +67,21 @@ def test_a_dependency_behind_the_queue_must_survive_the_loss_of_a_zone(ask, rate
     assert flow["met"] is True
 
 
+@pytest.mark.parametrize(("rate", "found"), [(69, [("completion", "LAW137")]), (200, [])])
+def test_a_fallback_behind_the_queue_must_absorb_the_load(ask, rate, found):
+    manifest = SHOP.replace("brokers:", f"  spare: {{replicas: 4, capacity: {{per_replica: {rate}/s}}}}\nbrokers:")
+    flow = result(ask, "services.worker.calls[render].fallback={use: alternate, to: spare}", manifest=manifest)
+    assert findings(flow) == found
+
+
+@pytest.mark.parametrize(("capacity", "met"), [(370, None), (380, True)])
+def test_a_broker_must_survive_the_loss_of_a_node(ask, capacity, met):
+    """Three of four nodes carry 280/s if all four can carry 374/s. `check` warns of both, as they are over 70% busy."""
+    values = ("brokers.bus.nodes=4", f"brokers.bus.capacity.rate={capacity}/s")
+    assert [finding["code"] for finding in ask(SHOP, "check --select LAW130", *values)["findings"]] == ["LAW130"]
+    assert result(ask, *values)["completion"]["met"] is met
+
+
 @pytest.mark.parametrize(("target", "met"), [("19m", None), ("21m", True)])
 def test_a_delay_counts_if_it_exceeds_the_target_and_not_just_the_lag_limit(ask, target, met):
     """A poison message blocks the others for 10 x 2m."""
@@ -106,7 +121,8 @@ services:
   web: {replicas: 3, calls: [{to: stock, access: write}]}
   pages: {replicas: 3, calls: [{to: stock, access: read}]}
 datastores:
-  stock: {technology: postgresql, nodes: 2, replication: {mode: sync}, own: 99.99%, partition_key: {name: item, hottest: 80%}}
+  stock:
+    {technology: postgresql, nodes: 2, replication: {mode: sync}, own: 99.99%, partition_key: {name: id, hottest: 80%}}
 """
     assert {flow["flow"]: flow["met"] for flow in ask(manifest, "slo")["flows"]} == {"buy": None, "browse": True}
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
@@ -118,6 +119,8 @@ def _busy_finding(
     capacity = float(stated(component.spec, field))
     load = utilisation * capacity
     enough = at_least(utilisation * capacity / BUSY, unit)
+    overload = _overload_after_loss(component, analyses)
+    risk = overload or ". Above 70% utilisation, little room is left for bursts or a lost node"
     return Finding(
         at=component,
         field=field,
@@ -125,7 +128,7 @@ def _busy_finding(
         summary=f"'{component.label}' peaks at {show(utilisation, 'fraction')} of capacity",
         message=(
             f"Peak traffic to '{component.label}' is {'at least ' if missing else ''}{show(load, unit)}, against a "
-            f"capacity of {show(capacity, unit)}{'' if utilisation >= 1 else _risk(component, analyses)}"
+            f"capacity of {show(capacity, unit)}{'' if utilisation >= 1 else risk}"
         ),
         exposure=utilisation,
         evidence=(
@@ -139,17 +142,18 @@ def _busy_finding(
             f"Add nodes, then raise `{field}` to " + edit(field, round_up(enough.value, unit).text),
             f"{_LESS_LOAD[field]}",
         ),
+        delay=math.inf if overload else None,
     )
 
 
-def _risk(component: Component, analyses: Analyses) -> str:
-    """Return the sentence that says why a component below its capacity is at risk."""
+def _overload_after_loss(component: Component, analyses: Analyses) -> str | None:
+    """Return the sentence that says which loss overloads a component that is below its capacity, or None."""
     healthy = usages(component, analyses.load, analyses.latencies)
     effects = ((ONE_INSTANCE, "one node overloads the others"), (LARGEST_ZONE, "a zone overloads the other nodes"))
     for loss, effect in effects:
         for _, usage_after_loss in shortages(healthy, analyses.load, loss):
             return f". At that load, losing {effect} ({show(usage_after_loss.used, 'fraction')})"
-    return ". Above 70% utilisation, little room is left for bursts or a lost node"
+    return None
 
 
 def serves_nothing(component: Component, field: str, load: Evidence) -> Finding:

@@ -188,6 +188,7 @@ def _overload_finding(component: Component, takeover: TakenOver, summary: str) -
         formula="load after the failure = peak load + load moved from the failed component",
         remedy=either(_advise_more_capacity(component, use), alternative),
         related=tuple(Related(call, "is rerouted after the failure", "fallback") for call in takeover.calls[:3]),
+        affects=(component, *takeover.calls),
     )
 
 
