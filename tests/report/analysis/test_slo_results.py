@@ -67,7 +67,8 @@ def test_the_report_names_the_missing_value_instead_of_a_wide_range(tmp_path, ca
 def test_a_flow_has_one_caveat_unless_it_is_selected(capsys):
     def caveats(*options):
         main(["slo", GROCER, "--isolated", *options])
-        return re.findall(r"(?m)^  - .*", capsys.readouterr().out)
+        flows, _, _ = capsys.readouterr().out.partition("\nNotes\n")
+        return re.findall(r"(?m)^  - .*", flows)
 
     of_each = [caveats(f"--of={name}") for name in ("buy", "browse", "find")]
     assert len(of_each[0]) > 1
