@@ -111,9 +111,8 @@ class SloFindings:
                 yield raised
 
     def _waiting_for(self, element: Element) -> int:
-        return self._reach.waiting_for(
-            (element, *element.topics.values()) if isinstance(element, Broker) else (element,)
-        )
+        topics = element.topics.values() if isinstance(element, Broker) else ()
+        return self._reach.waiting_for((element, *topics))
 
     def _is_on_path(self, flow: Flow, subject: Element) -> bool:
         return subject.component is None or self._has(self._reach.calling(subject), flow)
@@ -182,7 +181,9 @@ def _fields_named(finding: Finding) -> list[tuple[Element, str]]:
 
 
 def _flows_named(finding: Finding) -> list[Flow]:
-    return [element for element, _ in _fields_named(finding) if isinstance(element, Flow)]
+    """Return the flows that the finding points at as a whole, or by their availability target."""
+    named = (element for element, field in _fields_named(finding) if field in ("", "slo", "slo.availability"))
+    return [element for element in named if isinstance(element, Flow)]
 
 
 def _is_about(raised: Raised, flow: Flow, limit: LatencyLimit) -> bool:

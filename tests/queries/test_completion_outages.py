@@ -124,10 +124,10 @@ def test_messages_must_have_deliveries_left_after_a_repair(ask, bank, deliveries
     assert completion_with_bank(ask, bank, *values)["met"] is met
 
 
-@pytest.mark.parametrize(("retention", "met"), [("40m", None), ("50m", True)])
+@pytest.mark.parametrize(("retention", "met"), [("80m", None), ("100m", True)])
 def test_messages_must_outlast_an_outage_that_the_error_budget_covers(ask, retention, met):
-    values = (f"brokers.queues.topics.invoices.retention={retention}",)
-    assert completion_with_bank(ask, "{sla: 99.99%, own: {repair: 45m}}", *values)["met"] is met
+    values = (f"brokers.queues.topics.invoices.retention={retention}", "flows.submit.slo.completion=1h")
+    assert completion_with_bank(ask, "{sla: 99.99%, own: {repair: 90m}}", *values)["met"] is met
 
 
 @pytest.mark.parametrize(("deliveries", "met"), [(3, None), (5, True)])

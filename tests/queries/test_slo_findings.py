@@ -90,6 +90,21 @@ def test_a_delay_counts_if_it_exceeds_the_target_and_not_just_the_lag_limit(ask,
     assert result(ask, *values)["completion"]["met"] is met
 
 
+def test_a_finding_that_points_at_the_completion_target_spares_availability(ask):
+    flow = result(ask, f"{CONSUME}.peak_lag=20m")
+    assert (flow["met"], flow["completion"]["met"]) == (True, False)
+
+
+@pytest.mark.parametrize(("replicas", "met"), [(3, None), (12, True)])
+def test_queueing_puts_only_the_latency_target_at_risk(ask, replicas, met):
+    """Three replicas of one worker are 93% busy (280/s x 10ms), so 1% of requests wait for over 200ms."""
+    capacity = "capacity: {concurrency: 1, service_time: 10ms}"
+    web = f"services.web={{replicas: {replicas}, {capacity}, calls: [render]}}"
+    flow = result(ask, web, "services.render.latency.p99=5ms", "flows.buy.slo={availability: 90%, latency_p99: 100ms}")
+    assert flow["latencies"][0]["met"] is met
+    assert {target for target, _ in findings(flow)} == (set() if met else {"latency"})
+
+
 def test_a_suppressed_finding_counts(ask):
     manifest = SHOP.replace("natural}]", "natural, commit: before-work}]  # archlint: ignore[PRM075] accepted")
     assert all(finding["suppressed"] for finding in ask(manifest, "check --select PRM075")["findings"])

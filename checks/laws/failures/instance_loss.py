@@ -179,8 +179,8 @@ def _host_finding(loss: HostLoss, usage: Usage, remedy: Remedy, analyses: Analys
         formula="capacity left = (instances at peak - instances on the fullest node) x capacity per instance",
         remedy=remedy,
         related=(Related(loss.host, "hosts it", instances_field(loss.host)),),
-        covers=isinstance(guest, Service),
-        affects=tuple(usage.consumes) or None,  # more replicas also cover the loss of a single one
+        covers=isinstance(guest, Service),  # more replicas also cover the loss of a single one
+        affects=tuple(usage.consumes) or None,
     )
 
 

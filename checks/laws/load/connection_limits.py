@@ -267,8 +267,8 @@ def _full_scale_finding(
         covers=True,
         related=tuple(Related(pool.call, _describe_pool(pool), "pool.size") for pool in pools if pool.deploying),
         harm=4 if not unpooled and at_full_scale >= 2 * accepted else None,  # even half-full pools reach the limit
-        when=4 if is_certain else None,
-        affects=(),  # most urgent: it happens at the declared load
+        when=4 if is_certain else None,  # most urgent: it happens at the declared load
+        affects=(),
     )
 
 
