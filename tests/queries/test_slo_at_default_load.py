@@ -52,13 +52,13 @@ def test_writing_out_a_default_changes_only_the_severity_and_the_assumption():
     assert not declared.assumptions
 
 
-@pytest.mark.parametrize(("rate", "met"), [("40/s", True), ("2/s", False)])
+@pytest.mark.parametrize(("rate", "met"), [("60/s", True), ("2/s", False)])
 def test_a_default_neither_meets_nor_misses_a_completion_target(rate, met):
     pace = f"services.worker.consumes[bus/events].per_instance={rate}"
     assumed = solve(pace)
     assert flow(solve(pace, DECLARED), "send").completion.met is met
     assert flow(assumed, "send").completion.met is None
-    assert objectives_severity(assumed) == INFO
+    assert objectives_severity(assumed) == (INFO if met else WARNING)
     assert bool(assumed.assumptions) != met
 
 
@@ -71,5 +71,6 @@ def test_an_assumed_overload_hides_no_missed_latency():
 @pytest.mark.parametrize(("value", "met"), [("hottest=1%", True), ("hottest=80%", None)])
 def test_a_hot_partition_keeps_completion_from_being_met(value, met):
     key = "brokers.bus.topics.events.partition_key"
-    answer = solve(DECLARED, f"{key}.name=user", f"{key}.cardinality=10000", f"{key}.{value}")
+    pace = "services.worker.consumes[bus/events].per_instance=60/s"
+    answer = solve(DECLARED, pace, f"{key}.name=user", f"{key}.cardinality=10000", f"{key}.{value}")
     assert flow(answer, "send").completion.met is met

@@ -160,7 +160,8 @@ externals: {{mail: {{rate_limit: {mail}/s, own: {{repair: 5m}}}}}}
 
 @pytest.mark.parametrize(("peak", "lags"), [(77, True), (66, False)])
 def test_slo_and_headroom_agree_on_a_backlog(ask, peak, lags):
-    (flow,) = ask(grocer(peak), "slo")["flows"]
+    # With an hour to finish, the two consumers that survive a loss are enough.
+    (flow,) = ask(grocer(peak), "slo", "--set=flows.buy.slo.completion=1h")["flows"]
     (group,) = ask(grocer(peak), "headroom")["behind"]
     assert flow["completion"]["met"]
     assert (group["at"] < 1) == lags
@@ -336,7 +337,7 @@ def test_one_check_reports_a_broker_that_cannot_spare_a_zone(ask, peak, codes):
     assert [finding["code"] for finding in findings] == codes
 
 
-@pytest.mark.parametrize(("peak", "met"), [(900, True), (1400, None)])
+@pytest.mark.parametrize(("peak", "met"), [(490, True), (900, None), (1400, None)])
 def test_an_overloaded_broker_behind_an_outbox_delays_completion(ask, peak, met):
     assert ask(BROKER % peak, "slo")["flows"][0]["completion"]["met"] is met
 
