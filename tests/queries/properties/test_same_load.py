@@ -161,9 +161,10 @@ externals: {{mail: {{rate_limit: {mail}/s, own: {{repair: 5m}}}}}}
 @pytest.mark.parametrize(("peak", "lags"), [(77, True), (66, False)])
 def test_slo_and_headroom_agree_on_a_backlog(ask, peak, lags):
     # With an hour to finish, the two consumers that survive a loss are enough.
-    (flow,) = ask(grocer(peak), "slo", "--set=flows.buy.slo.completion=1h")["flows"]
-    (group,) = ask(grocer(peak), "headroom")["behind"]
-    assert flow["completion"]["met"]
+    manifest = grocer(peak, share=", share: 100%, via: outbox", mail=200)
+    (flow,) = ask(manifest, "slo", "--set=flows.buy.slo.completion=1h")["flows"]
+    (group,) = ask(manifest, "headroom")["behind"]
+    assert flow["completion"]["met"], flow["completion"]["reason"]
     assert (group["at"] < 1) == lags
     assert ("10m" in flow["completion"]["reason"]) == lags  # (77 - 66) / 66 x 60m
 
