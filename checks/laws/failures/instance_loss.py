@@ -61,7 +61,7 @@ def _is_hosted(component: Component) -> bool:
     mentions=("capacity", "pool", "consumes", "pools-connections", "clients", "runs_on"),
     harm=3,
     when=2,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN, Trait.DELAYS_WORK),
     rises=(Rise(9, INFO, WARNING), Rise(9, WARNING, WARNING)),
     rules={
         "instance": "too little capacity with one instance down",
@@ -180,6 +180,7 @@ def _host_finding(loss: HostLoss, usage: Usage, remedy: Remedy, analyses: Analys
         remedy=remedy,
         related=(Related(loss.host, "hosts it", instances_field(loss.host)),),
         covers=isinstance(guest, Service),  # more replicas also cover the loss of a single one
+        affects=tuple(usage.consumes) or None,
     )
 
 
@@ -221,6 +222,7 @@ def _shortage_finding(component: Component, shortage: Shortage, resources: list[
         or _run_more(component, shortage, resources, analyses)
         + f", so the rest have headroom{at_peak} when one fails.",
         traits=() if usage.multiple == 1 else (Trait.BELOW_PEAK,),
+        affects=tuple(usage.consumes) or None,
     )
 
 

@@ -74,7 +74,7 @@ def _sets_limit_or_pool_size(server: Component) -> bool:
     mentions=("pool", "connections"),
     harm=3,
     when=3,
-    traits=(Trait.SHARED_BUDGET,),
+    traits=(Trait.SHARED_BUDGET, Trait.FAILS_REQUESTS),
     limit_kind="connections",
     purpose=WITHIN_CONNECTION_LIMIT,
 )
@@ -268,6 +268,7 @@ def _full_scale_finding(
         related=tuple(Related(pool.call, _describe_pool(pool), "pool.size") for pool in pools if pool.deploying),
         harm=4 if not unpooled and at_full_scale >= 2 * accepted else None,  # even half-full pools reach the limit
         when=4 if is_certain else None,  # most urgent: it happens at the declared load
+        affects=(),
     )
 
 
@@ -388,6 +389,7 @@ def _peak_crowding_finding(store: Component, crowding: Crowded, analyses: Analys
         shares=(f"connections of {store.label}",),
         related=(Related(store, f"accepts {show(crowding.most, 'connections')}", "connections.max"),),
         key=store.name,
+        affects=(store,),
     )
 
 

@@ -68,7 +68,7 @@ def _may_be_overloaded(component: Component) -> bool:
     mentions=("any_of", "fallback", "failover.to"),
     harm=3,
     when=2,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN, Trait.DELAYS_WORK),
 )
 def failure_state_overload(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """When one component fails, its load overloads the component that takes over.
@@ -188,6 +188,7 @@ def _overload_finding(component: Component, takeover: TakenOver, summary: str) -
         formula="load after the failure = peak load + load moved from the failed component",
         remedy=either(_advise_more_capacity(component, use), alternative),
         related=tuple(Related(call, "is rerouted after the failure", "fallback") for call in takeover.calls[:3]),
+        affects=(component, *takeover.calls),
     )
 
 

@@ -160,6 +160,7 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
         summary=f"{show(serial, 'fraction')} serial work limits '{service.label}' to {show(ceiling, '/s')}",
         message=f"'{service.label}' has a load of {at_least_text}{show(offered, '/s')} {when}, {comparison}",
         exposure=offered / capacity if is_over else offered / (NEAR * ceiling),
+        affects=None if is_over else (),
         evidence=(
             Evidence("peak load", offered, "/s"),
             Evidence("rate of one", rate, "/s"),
@@ -315,7 +316,9 @@ def _writer_clears(store: Datastore, writes: float, capacity: float) -> Iterator
         yield Clear("load.writes", allowed_writes.value, allowed_writes.text, WARNING)
 
 
-@check("LAW042", "serialised-on-a-lock-or-row", severity=ERROR, core=True, harm=3, when=4)
+@check(
+    "LAW042", "serialised-on-a-lock-or-row", severity=ERROR, core=True, harm=3, when=4, traits=(Trait.FAILS_REQUESTS,)
+)
 def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Finding]:
     """Contention on a single lock or hot row limits throughput.
 
@@ -398,4 +401,5 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
             + (implied_edit("rate", at_most(rate / parts, "/s").text) if parts else ""),
         ),
         harm=overload_harm(utilisation),
+        affects=tuple(filter(None, map(lock.system.components.get, lock.spec.holders or ()))),
     )
