@@ -33,8 +33,8 @@ _KEEP_PROMOTION = (
 )
 _KEEP_SWITCH = "update any deployment files that set the old roles or address, or the next deploy may revert the switch"
 _KEEP_STOPPED = (
-    "the old primary, even if it seems to be down. Make sure that it has exited, and that nothing restarts it, even at boot. "
-    "Force a shutdown that hangs. If you can't reach it, power it off or cut it off from the network"
+    "the old primary, even if it seems to be down. Make sure that it has exited, and that nothing restarts it, "
+    "even at boot. Force a shutdown that hangs. If you can't reach it, power it off or cut it off from the network"
 )
 
 
