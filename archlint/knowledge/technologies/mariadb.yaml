@@ -400,7 +400,7 @@ commands:
   - step: rebuild
     command: mv DATA_DIR SAVED_DIR && mariadb-install-db --user=mysql --skip-test-db --datadir=DATA_DIR
     target: its host, as root, while it is stopped. SAVED_DIR is a new path. Also move any binary and relay logs that are outside DATA_DIR
-    afterwards: configure it like the other standbys, with read_only on and rpl_semi_sync_master_enabled off, but keep its server_id. Then start it
+    afterwards: configure it like the other standbys, with read_only on and rpl_semi_sync_master_enabled off, but keep its server_id. Then enable its service again, and start it
     condition: {mode: replication}
     versions: ">=10.5"
     not_for: [container, operated]

@@ -551,7 +551,7 @@ commands:
   - step: rebuild
     command: mv DATA_DIR SAVED_DIR && mysqld --no-defaults --initialize-insecure --user=mysql --datadir=DATA_DIR
     target: its host, as root, while it is stopped. SAVED_DIR is a new path. Also move any binary and relay logs that are outside DATA_DIR
-    afterwards: its persisted variables and installed plugins are gone, so put those of a standby in its configuration file. Keep its server_id, set read_only but not super_read_only, and leave the semi-synchronous source side off. Then start it
+    afterwards: its persisted variables and installed plugins are gone, so put those of a standby in its configuration file. Keep its server_id, set read_only but not super_read_only, and leave the semi-synchronous source side off. Then enable its service again, and start it
     condition: {mode: replication}
     versions: ">=8.0.26"
     not_for: [container, operated]

@@ -15,7 +15,7 @@ commands:
       psql -h STANDBY -d postgres -c "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0' AS position,
       coalesce(wait_event ~ 'RecoveryWal|RetrieveRetry', false) AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')
       AS final FROM pg_stat_activity WHERE backend_type = 'startup'"
-    target: each standby, as a superuser. Repeat until final is t on all of them, then take the highest position. A restarted standby understates its position, or refuses connections, until it has replayed its WAL
+    target: each standby, as a superuser. Repeat until final is t on all of them, then take the highest position. A restarted standby understates its position, or refuses connections, until it has replayed its WAL, so wait while a position is rising
     not_for: [elsewhere]
     source: {title: "PostgreSQL documentation: System administration functions", url: "https://www.postgresql.org/docs/current/functions-admin.html", year: 2025}
   - step: failover

@@ -486,7 +486,7 @@ commands:
     source: *signalling
   - step: stop
     command: pg_ctl -D DATA_DIR stop -m fast -t 10 || pg_ctl -D DATA_DIR stop -m immediate
-    target: on its host, as postgres (Debian has pg_ctl in /usr/lib/postgresql)
+    target: on its host, as postgres (Debian has pg_ctl in /usr/lib/postgresql/VERSION/bin). "No such process" means that it has already exited
     not_for: &not_on_own_hosts [container, patroni, repmgr, stolon, citus, neon, cloudnativepg, cloudnative-pg, cnpg, crunchy-postgres, operated]
     source: *servers
   # The startup process only waits for WAL once it has replayed all that it has. The names of these waits changed in 13.
@@ -495,7 +495,7 @@ commands:
       psql -h STANDBY -d postgres -c "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0' AS position,
       coalesce(wait_event ~ 'RecoveryWal|RetrieveRetry', false) AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')
       AS final FROM pg_stat_activity WHERE backend_type = 'startup'"
-    target: each standby, as a superuser. Repeat until final is t on all of them, then take the highest position. A restarted standby understates its position, or refuses connections, until it has replayed its WAL
+    target: each standby, as a superuser. Repeat until final is t on all of them, then take the highest position. A restarted standby understates its position, or refuses connections, until it has replayed its WAL, so wait while a position is rising
     versions: ">=10"
     not_for: &promoted_by_others [patroni, repmgr, stolon, citus, neon, cloudnativepg, cloudnative-pg, cnpg, crunchy-postgres, operated]
     source: *servers
@@ -503,13 +503,14 @@ commands:
     command: >-
       psql -h STANDBY -d postgres -c "ALTER SYSTEM SET recovery_min_apply_delay = 0" -c "SELECT pg_reload_conf(),
       pg_wal_replay_resume()"
-    target: that standby. The command ends a replay delay or pause. A cut connection takes a minute to time out. If final stays f, check that the old primary has stopped. Then resume the standby's suspended processes (kill -CONT), or restart it, which keeps its WAL
+    target: a standby whose final is f and whose position isn't rising. The command ends a replay delay or pause. Then compare for a minute, because a cut connection takes that long to time out. If final stays f, check that the old primary has stopped. Then resume the standby's suspended processes (kill -CONT), or restart it, which keeps its WAL
+    afterwards: if it is meant to be a delayed standby, set its recovery_min_apply_delay again after the failover
     versions: ">=12"
     not_for: *promoted_by_others
     source: *servers
   - step: failover
     command: psql -h STANDBY -d postgres -c "SELECT pg_promote()"
-    afterwards: check that it returned t, and that no startup script recreates standby.signal or clones the old primary again
+    afterwards: check that it returned t, and that its start script or entrypoint doesn't recreate standby.signal or clone the old primary again
     target: the standby with the highest position, on PostgreSQL 12 or later, unless Patroni or an operator manages it
     versions: ">=12"
     not_for: *promoted_by_others
@@ -519,8 +520,8 @@ commands:
       psql -h STANDBY -d postgres -XAtc "SELECT format('ALTER SYSTEM SET primary_conninfo = %L',
       regexp_replace(current_setting('primary_conninfo'), '(^| )(host|hostaddr|port)=[^ ]+', '', 'g') ||
       ' host=NEW_PRIMARY port=NEW_PORT')" | psql -h STANDBY -d postgres -f - -c "SELECT pg_reload_conf()"
-    target: each other standby, right away. The command keeps its user, password and application_name. If primary_conninfo is a URI, edit it by hand instead
-    afterwards: if it has a primary_slot_name, create that slot on the new primary with pg_create_physical_replication_slot. On PostgreSQL 12, restart the standby
+    target: each other standby, right away. The command keeps its user, password and application_name. If SHOW primary_conninfo gives a URI, edit it by hand instead
+    afterwards: if SHOW primary_slot_name gives a name, create that slot on the new primary with pg_create_physical_replication_slot. On PostgreSQL 12, restart the standby
     versions: ">=12"
     not_for: *promoted_by_others
     source: *servers
@@ -543,8 +544,8 @@ commands:
     command: >-
       mv DATA_DIR SAVED_DIR && pg_basebackup -D DATA_DIR -R -c fast -d
       'host=NEW_PRIMARY port=NEW_PORT user=REPL_USER application_name=NODE_NAME'
-    target: its host, as postgres, while it is stopped. SAVED_DIR is a new path. NODE_NAME is its own name, which must match synchronous_standby_names if that is set
-    afterwards: the configuration files in DATA_DIR are now the new primary's, so correct node-specific settings such as listen_addresses and primary_slot_name. Then start it
+    target: its host, as postgres, while it is stopped. SAVED_DIR is a new path. NODE_NAME is its own name, which must match synchronous_standby_names if that is set. It asks for the password of REPL_USER, unless you set PGPASSWORD. If it fails, repeat only pg_basebackup
+    afterwards: any configuration files in DATA_DIR are now the new primary's, so correct node-specific settings such as listen_addresses and primary_slot_name. The last primary_conninfo line is already right. Then enable its service again, and start it
     versions: ">=12"
     not_for: *not_on_own_hosts
     source: *servers

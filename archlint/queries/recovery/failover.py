@@ -32,9 +32,10 @@ _KEEP_PROMOTION = (
     "Don't let the old primary come back as a second writer"
 )
 _KEEP_SWITCH = "update any deployment files that set the old roles or address, or the next deploy may revert the switch"
+_NOT_AT_BOOT = "Keep it from starting at boot, for example with systemctl mask"
 _KEEP_STOPPED = (
-    "the old primary, even if it seems to be down. Make sure that it has exited, and that nothing restarts it, "
-    "even at boot. Force a shutdown that hangs. If you can't reach it, power it off or cut it off from the network"
+    "the old primary, even if it seems to be down. Make sure that it has exited, and that nothing restarts it. "
+    "Force a shutdown that hangs. If you can't reach it, power it off or cut it off from the network"
 )
 
 
@@ -137,7 +138,7 @@ def manual_failover_steps(
 def _steps_with_commands(component: Component, commands: Commands, takeover: RecoveryStep) -> Iterator[RecoveryStep]:
     """Yield the takeover with its command. If a command compares the standbys, each part is a step of its own."""
     has_shell = offers(component, "shell")
-    once_stopped = f"if you were able to stop {'the old primary' if has_shell else 'all writers'}"
+    once_stopped = "if the old primary is stopped or cut off" if has_shell else "if all writers are stopped"
     do = f"{once_stopped}, find {_NEWEST_STANDBY}"
     compare = RecoveryStep(do, command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL, _stage="compare")
     compare = with_command(commands, compare, "position")
@@ -170,7 +171,8 @@ def _stop_step(component: Component, commands: Commands, owner: str) -> Recovery
     command = commands.fitting("stop")
     if command is None:
         return step
-    return replace(step, command=command.command, target=f"{step.target}. Run the command {command.target}")
+    target = f"{step.target}. {_NOT_AT_BOOT}. Run the command {command.target}"
+    return replace(step, command=command.command, target=target)
 
 
 def lost_controller_steps(component: Component, analyses: Analyses, owner: str) -> Iterator[RecoveryStep]:

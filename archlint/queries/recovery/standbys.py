@@ -71,7 +71,7 @@ def steps_after_promotion(store: Component, commands: Commands) -> Iterator[Reco
     if standby_count(store) != 1:
         yield with_command(commands, _REPOINT, "repoint")
         yield _with_note(with_command(commands, _VERIFY, "verify"), _IF_MISSING)
-        yield from (clients, *rebuild, replace(verify_all, target="the new primary, as above", afterwards=""))
+        yield from (clients, *rebuild, replace(verify_all, target="the new primary, as above. It must now list the rebuilt standby too", afterwards=""))
     elif replication_mode(store) == "async":
         yield from (clients, *rebuild, verify_all)
     else:  # commits hang until the old primary is back as the only standby
