@@ -290,6 +290,14 @@ def end_of_deliveries(analyses: Analyses, consume: Consume, topic: Topic) -> Dea
     return Deadline(seconds, fate, "deliveries", max_deliveries)
 
 
+def time_until_redelivery(analyses: Analyses, consume: Consume, topic: Topic) -> float | None:
+    """Return the seconds from a failed first delivery to the second, or None if that is unknown or there is none."""
+    seconds = _time_of_all_deliveries(analyses, consume, topic, max_deliveries=2)
+    if seconds is None or deliveries_of(consume) == 1:
+        return None
+    return survived_outage(consume, Deadline(seconds, "dropped", "deliveries", 2))
+
+
 def _time_of_all_deliveries(analyses: Analyses, consume: Consume, topic: Topic, max_deliveries: float) -> float | None:
     """Return the seconds that this many failed deliveries take, or None if the time between them is unknown."""
     lease = lease_of(consume) or usual(consume, "lease", analyses.measures)

@@ -5,8 +5,8 @@
 - `impact.py` describes one loss, with the `impact_*.py` modules for its parts, such as flows, timeline and steps.
   `ranking.py` ranks the failures that take down a flow.
 - `slo.py` computes availability and error budgets. `latency.py` and `completion.py` check those two targets, and
-  `completion_outages.py` finds the outages that delay background work. `slo_findings.py` looks up the findings of
-  `check` that put a target at risk.
+  `completion_outages.py` and `completion_losses.py` find the failures that delay background work.
+  `slo_findings.py` looks up the findings of `check` that put a target at risk.
 - `headroom.py` finds the load at which each resource saturates, with `bottlenecks/` and `zone_outages.py`.
 - `cost.py` computes monthly costs, and `graph.py` builds the graph to draw.
 - `obligations/` lists the claims that need testing, and `experiments/` generates chaos and load tests for them.

@@ -20,9 +20,9 @@ from archlint.analysis.throttling import drain_of
 from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.usage.drain import Drain
 from archlint.analysis.usage.model import Usage
-from archlint.analysis.usage.survivors import LARGEST_ZONE, ONE_INSTANCE
 from archlint.analysis.values import Known
 from archlint.plugin import show
+from archlint.queries.completion_losses import delays_after_loss
 from archlint.queries.completion_outages import long_outages
 from archlint.system.elements import Component, Consume, Element, Flow, Topic, given, stated
 
@@ -183,7 +183,7 @@ def _throughput_delays(consume: Consume, peak: Drain, target: float, analyses: A
         yield _Delay(met=None, reason=f"set `{field}` on each publisher to '{topic.label}'", is_question=True)
     else:
         yield from _peak_delays(consume, peak, given(group), target, analyses)
-        yield from _delays_after_loss(consume, target, analyses)
+        yield from (_Delay(met=None, reason=reason) for reason in delays_after_loss(consume, target, analyses))
 
 
 def _peak_delays(consume: Consume, peak: Drain, group: Usage, target: float, analyses: Analyses) -> Iterator[_Delay]:
@@ -202,19 +202,6 @@ def _peak_delays(consume: Consume, peak: Drain, group: Usage, target: float, ana
         yield _Delay(
             met=None, reason=f"{_rate_text(consume, peak, analyses)}, less than its peak. Set `mean` on the flow"
         )
-
-
-def _delays_after_loss(consume: Consume, target: float, analyses: Analyses) -> Iterator[_Delay]:
-    """Yield each loss after which the remaining consumers can't finish within `target` seconds."""
-    topic = given(consume.topic)
-    average = analyses.load.mean_of_topic_at_least(topic)
-    needed = max(average, rate_within_lag(topic, analyses.load, target))
-    for loss, name in ((ONE_INSTANCE, "one instance"), (LARGEST_ZONE, "a zone")):
-        left = given(consumer_usage(consume, analyses.load, loss))
-        if left.serving and exceeds(needed, left.limit):  # without a consumer, it is an outage
-            handles = f"'{consume.consumer.label}' handles {show(left.limit, '/s')} if {name} fails"
-            demand = "a one-hour peak needs" if needed > average else "messages arrive at an average of"
-            yield _Delay(met=None, reason=f"{handles}, but {demand} {show(needed, '/s')}")
 
 
 def _rate_text(consume: Consume, drain: Drain, analyses: Analyses) -> str:

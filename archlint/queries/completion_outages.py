@@ -18,7 +18,7 @@ from archlint.analysis.requests.flow_reach import FlowReach
 from archlint.analysis.requests.slo_scope import window_of
 from archlint.analysis.requests.started_work import background_steps, work_started_by
 from archlint.analysis.requests.units import units_of
-from archlint.analysis.unhandled_messages import Deadline, survived_outage, unhandled
+from archlint.analysis.unhandled_messages import Deadline, survived_outage, time_until_redelivery, unhandled
 from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.values import Known
 from archlint.analysis.work_outages import arrival_rate, catch_up_after_outage, stopping_failure, tolerated_downtime
@@ -61,6 +61,7 @@ def long_outages(flow: Flow, work: Collection[Element], target: float, analyses:
         if isinstance(part, Consume):
             yield from _long_backlog(part, flow, target, analyses)
             yield from _abandoned_messages(part, reach, flow, analyses)
+            yield from _late_redelivery(part, target, analyses)
 
 
 def background_elements(flow: Flow, analyses: Analyses) -> set[Element]:
@@ -147,6 +148,15 @@ def _abandoned_messages(consume: Consume, reach: FlowReach, flow: Flow, analyses
         deadlines = unhandled(analyses, consume, consume.topic, is_running=is_running).deadlines
         for deadline, component in product(deadlines, filter(reach.needing, components)):
             yield from _outages_beyond(deadline, component, consume, flow, analyses)
+
+
+def _late_redelivery(consume: Consume, target: float, analyses: Analyses) -> Iterator[LongOutage]:
+    """Yield that even the shortest outage of a dependency is too long, because a failed message returns too late."""
+    if consume.topic is None or not any(call.is_hard for call in consume.consumer.calls):
+        return
+    wait = time_until_redelivery(analyses, consume, consume.topic)
+    if wait is not None and exceeds(wait, target):
+        yield LongOutage(f"a message that fails in '{consume.consumer.label}' only returns after {show(wait, 's')}")
 
 
 def _outages_beyond(

@@ -184,7 +184,7 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
     uncounted_loads = (f"{load.description}, which no row includes" for load in moved if load.use_today is None)
     limits = all_limits(sweep, builder, zone_loss=loss is not None, moved=moved)
     limits = [
-        replace(limit, estimated=limit.component in with_assumed_load)
+        replace(limit, estimated=limit.estimated or limit.component in with_assumed_load)
         for limit in limits
         if _concerns_own(limit, analyses)
     ]
@@ -236,7 +236,8 @@ def fits_declared_load(analyses: Analyses, request: Request, multiple: float, lo
     sweep = Sweep(analyses, request, RESOURCES, multiple, is_declared=True)
     moved = moved_loads(sweep) if loss else ()
     limits = all_limits(sweep, LimitBuilder(sweep.today), zone_loss=loss is not None, moved=moved)
-    return not any(limit.fails_at(multiple) and _concerns_own(limit, sweep.today) for limit in limits)
+    certain = (limit for limit in limits if not limit.estimated)
+    return not any(limit.fails_at(multiple) and _concerns_own(limit, sweep.today) for limit in certain)
 
 
 def _has_capacity(component: Component, load: Load) -> bool:

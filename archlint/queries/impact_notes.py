@@ -169,7 +169,9 @@ def _capacity_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
         yield "Without load shedding, an overload fails all requests, because they queue until they time out"
     elif not end.failed and (busier := strained(analyses.outages, end)):
         uses = uses_in(analyses.outages, end)
-        working = (part for part in busier if part in uses and end.answers.failing(part) <= SLIGHT)
+        # The use of a service that also consumes leaves out its messages.
+        whole = (part for part in busier if part in uses and not getattr(part, "consumes", ()))
+        working = (part for part in whole if end.answers.failing(part) <= SLIGHT)
         share, name = max(((uses[part].total_share, part.label) for part in working), default=(0.0, ""))
         if exceeds(share, HEADROOM):
             yield f"'{name}' then needs {share:.0%} of its capacity at peak"

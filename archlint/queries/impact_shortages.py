@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from msgspec.structs import replace
 
 from archlint.analysis.analyses import Analyses
@@ -10,7 +12,7 @@ from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.cascades.transitions import down_at_low_load, shortages_in
 from archlint.analysis.usage.model import Usage, resource_title
 from archlint.plugin import show
-from archlint.system.elements import NONE, Component, Element, given, stated
+from archlint.system.elements import NONE, Component, Element, Service, given, stated
 
 
 def shortages(analyses: Analyses, end: Cascade) -> dict[Element, str]:
@@ -21,7 +23,10 @@ def shortages(analyses: Analyses, end: Cascade) -> dict[Element, str]:
         for service in down_at_low_load(analyses.outages, end)
     }
     for usage in sorted(short, key=lambda usage: usage.used):  # an element's fullest resource overwrites the others
-        for element in usage.consumes or (usage.element,):
+        elements: Sequence[Element] = usage.consumes or (usage.element,)
+        if usage.resource == "replicas" and not usage.consumes and isinstance(usage.element, Service):
+            elements = (usage.element, *usage.element.consumes)
+        for element in elements:
             texts[element] = _usage_text(usage, end.loss)
     return texts
 

@@ -72,7 +72,8 @@ def objectives_severity(objectives: Objectives) -> Severity | None:
 
 def _is_at_risk(flow: FlowSloResult) -> bool:
     """Return whether a known risk leaves a target open, or the best-case chance of meeting the SLO is below `SURE`."""
-    if flow.overloading and not flow.met:
+    has_known_risk = flow.overloading or flow.throttled or flow.timing_out or flow.hanging or flow.promising_less
+    if has_known_risk and not flow.met:
         return True
     if flow.completion and not flow.completion.has_no_known_risk:
         return True

@@ -27,7 +27,7 @@ from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.usage.resources import has_mixed_work, held_by_requests
 from archlint.analysis.values import lower_bound_sum
 from archlint.system.elements import Cache, Call, Caller, Component, Consume, Publish, Service, given
-lazy from archlint.analysis.usage.shared_replicas import shared_usage, work_of
+lazy from archlint.analysis.usage.shared_replicas import busy_on_average, shared_usage, work_of
 
 type _Node = Consume | Call | Publish | tuple[Component, str | None]
 """A message, a call or publish, or a request to a component with its kind of access."""
@@ -118,15 +118,9 @@ def _shared_replicas(consume: Consume, load: Load, arriving: float, *, at_peak: 
         return
     replicas = usage.serving if usage.growth is None else usage.growth.size.most
     costs = work.pop(consume).per_unit / replicas
-    others = sum(part.at_peak if at_peak else part.per_unit * _mean_rate(part.source, load) for part in work.values())
+    others = sum(part.at_peak for part in work.values()) if at_peak else busy_on_average(work.values(), load)
     counted = min(arriving, most_handled(consume))
     yield Limit(others / replicas + costs * counted, costs, is_firm=not usage.basis.assumes)
-
-
-def _mean_rate(source: Service | Consume, load: Load) -> float:
-    if isinstance(source, Service):
-        return load.mean_at_least(source)
-    return load.mean_of_topic_at_least(given(source.topic))
 
 
 def _rate_within(limit: Limit, counted: float) -> float:

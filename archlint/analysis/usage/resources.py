@@ -82,8 +82,6 @@ def after_loss(usage: Usage, load: Load, loss: Scenario) -> Usage:
     """Return what a healthy usage becomes after the loss, before autoscaling adds instances."""
     if isinstance(usage.element, Consume):
         return given(consumer_usage(usage.element, load, loss))
-    if not usage.running:
-        return usage
     if usage.resource == "connections":
         return client_usage(given(usage.element.component), usage.running, load, loss)
     return replace(usage, serving=serving_instances(given(usage.element.component), usage.running, loss))

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from msgspec import Struct
 
 from archlint.analysis.formulas.thresholds import quotient
@@ -13,7 +15,7 @@ from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.usage.model import Basis, Growth, Usage
 from archlint.analysis.values import Known
 from archlint.common.phrases import listed
-from archlint.system.elements import Component, Consume, Service, stated
+from archlint.system.elements import Component, Consume, Service, given, stated
 
 SHARED = "replicas"
 """The resource that all the work of a service shares."""
@@ -100,11 +102,26 @@ def shared_usage(service: Component, load: Load) -> Usage | None:
         sustained=sum(part.sustained for part in work) if is_worker else None,
         each=1.0,
         serving=running,
-        # Without a declared capacity, the sum is too uncertain to ask for spare replicas on top of it.
-        running=running if service.spec.capacity is not None else 0,
+        running=running,
         growth=growth,
         basis=Basis(assumes=next((part.assumes for part in work if part.assumes), "")),
     )
+
+
+def is_guess(usage: Usage) -> bool:
+    """Return whether the usage adds up topics although their service declares no capacity that they compete for."""
+    return usage.resource == SHARED and stated(usage.element.spec, "capacity") is None
+
+
+def usage_before_scaling(service: Service, load: Load) -> Usage | None:
+    """Return the usage of the replicas that autoscaling runs at peak, or None if their number is fixed or unknown."""
+    size = scale(service)
+    busy = sum(part.at_peak for part in work_of(service, load))
+    growth = _growth(service, size.value, load) if isinstance(size, Known) and busy else None
+    if growth is None:
+        return None
+    running = growth.count(1.0)
+    return Usage(service, SHARED, "replicas", "", busy, each=1.0, serving=running, running=running, growth=growth)
 
 
 def _growth(service: Service, size: Scale, load: Load) -> Growth | None:
@@ -119,6 +136,17 @@ def scaled_for_messages(service: Service, load: Load) -> float:
     if stated(service.spec, "autoscaling.metric") == "rate" and not load.only_consumes(service):
         return 0.0
     return sum(part.at_peak for part in work_of(service, load) if part.source is not service)
+
+
+def busy_on_average(work: Iterable[Work], load: Load) -> float:
+    """Return a lower bound on the replicas that the work keeps busy at its mean rates."""
+
+    def mean_rate(source: Service | Consume) -> float:
+        if isinstance(source, Service):
+            return load.mean_at_least(source)
+        return load.mean_of_topic_at_least(given(source.topic))
+
+    return sum(part.per_unit * mean_rate(part.source) for part in work)
 
 
 def shares_of_work(usage: Usage, load: Load) -> list[tuple[Service | Consume, float]]:

@@ -39,7 +39,7 @@ def all_limits(
         component_limits = limits_of_supplies(component, sweep, builder, zone_loss=zone_loss)
         covered_findings += _findings_on(component_limits)
         if limit := limit_of_connections(component, sweep, builder):
-            component_limits[place, limit.resource, ""] = limit
+            keep_first(component_limits, (place, limit.resource, ""), limit)
         if zone_loss and (limit := estimated_limit_without_a_zone(component, sweep, builder)):
             component_limits[place, limit.resource, ""] = limit
         covered_findings += _findings_implied_by_zone_loss(component, component_limits.values())

@@ -30,10 +30,7 @@ def limit_of_connections(store: Component, sweep: Sweep, builder: LimitBuilder) 
     """Return the first limit on the connections of a store, cache or network, or None if the sweep finds none."""
     if store.kind not in ("datastore", "cache", "network"):
         return None
-    limits = (
-        None if store.kind == "network" else _pool_limit(store, sweep, builder),
-        _measured_peak_limit(store, sweep, builder),
-    )
+    limits = _pool_limit(store, sweep, builder), _measured_peak_limit(store, sweep, builder)
     # A limit that is exceeded at any load (`by_load` is false) comes first.
     return min(filter(None, limits), key=lambda limit: (limit.by_load, limit.at), default=None)
 
@@ -111,7 +108,7 @@ def _pool_limit(store: Component, sweep: Sweep, builder: LimitBuilder) -> Capaci
     limit = builder.build(store, "", "connections", multiple, code)
 
     call = at_limit.caller.call
-    pooler = pooler_of(call)
+    pooler = None if store.kind == "network" else pooler_of(call)
     note = limit.note
     sufficient_pool_size = 0
     if pooler is not None:

@@ -14,6 +14,7 @@ from archlint.analysis.load.consumers import has_no_instances, least_rate_in_gro
 from archlint.analysis.usage.below_peak import at_fullest, at_highest_overload
 from archlint.analysis.usage.consumers import consumers_needed, worker_usage
 from archlint.analysis.usage.model import Usage
+from archlint.analysis.usage.shared_replicas import describe_shares, is_guess
 from archlint.analysis.usage.survivors import Scenario, survivors
 from archlint.analysis.values import Known
 from archlint.checks.fixes.replica_counts import replica_count_field
@@ -31,7 +32,6 @@ from archlint.queries.bottlenecks.capacity_limit import (
 from archlint.queries.bottlenecks.probes import JUST_ABOVE, JUST_BELOW, FindingKey, Multiple, Probe, multiple_of
 from archlint.queries.bottlenecks.sweep import Sweep
 from archlint.system.elements import Component, Consume, Service, given
-lazy from archlint.analysis.usage.shared_replicas import describe_shares
 
 CODES: Mapping[str, str] = {
     "bulkhead": "PRM102",
@@ -61,7 +61,11 @@ def limits_of_supplies(
     new_connection_limit = sweep.options(component.system, port_check).new_connections
     limits: dict[Resource, CapacityLimit] = {}
     shown_curves: dict[Resource, UsageCurve] = {}
-    for curve in usage_curves(component, sweep.growing, new_connection_limit, zone_loss=zone_loss):
+    curves = list(usage_curves(component, sweep.growing, new_connection_limit, zone_loss=zone_loss))
+    if any(curve.today.resource == "replicas" and curve.today.growth for curve in curves):
+        # That row includes the requests, and only it counts the replicas that messages start.
+        curves = [curve for curve in curves if curve.today.resource != "rate"]
+    for curve in curves:
         resource = curve.today.resource
         row_name = "capacity" if resource == "rate" else resource
         key = place_of(curve.today.element), row_name, ""
@@ -162,6 +166,7 @@ def _usage_limit(
         used=finite(used),
         limit=show(usage.serving) if resource == "replicas" else f"{show(usage.serving)} x {_amount_of_each(usage)}",
         enough=enough if is_exceeded else "",
+        estimated=is_guess(usage),
         note=note if note and is_exceeded else limit.note,
         stops=() if usage.consumes else limit.stops,  # messages queue up, so no flow fails
         _peak_share=finite(usage.used_at_peak) if exceeds(usage.used_at_peak, used) else None,
@@ -181,6 +186,8 @@ def _how_to_raise(usage: Usage, curve: UsageCurve, start: Multiple) -> tuple[str
         if start.at >= 1:
             overloaded_usage = curve.at(start.at * JUST_ABOVE, None)
         return _more_replicas(usage.element, overloaded_usage)
+    if usage.resource == "replicas" and curve.loss and usage.growth and usage.running < usage.growth.size.most:
+        return "replicas.min", "", ""
     if usage.consumes or usage.resource == "replicas":
         return replica_count_field(given(usage.element.component)), "", ""
     if usage.growth is not None:  # the size must also be enough when fewer replicas run
@@ -194,11 +201,12 @@ def _basis_notes(curve: UsageCurve, start: Multiple, name: str, sweep: Sweep) ->
     if usage.imbalance > NOTABLY_UNEVEN:
         group = usage.if_even.used_at_peak
         yield f"As a group, the {show(usage.serving)} '{name}' consumers are {group:.0%} used at peak"
-    if usage.basis.assumes:
-        yield f"The consumer limit assumes that {usage.basis.assumes}"
-
     if usage.resource == "replicas":
         yield f"On the replicas of '{name}', {describe_shares(usage, sweep.today.load)}"
+    if usage.basis.assumes:
+        subject = "That" if usage.resource == "replicas" else "The consumer limit"
+        yield f"{subject} assumes that {usage.basis.assumes}"
+
     if start.by_load and start.at < 1 and not usage.is_overloaded and usage.growth is not None:
         first = curve.at(start.at * JUST_ABOVE, curve.loss)
         kept = f" and keeps {show(first.serving)}" if curve.loss else ""

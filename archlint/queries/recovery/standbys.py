@@ -42,6 +42,7 @@ _REBUILD = _step("rebuild the old primary as a standby")
 _KEEP_DATA = "Keep its old data, which may have the only copy of some writes. If its host is gone, use a new one"
 _RELOAD = _step("load the new primary's data into it")
 _VERIFY_ALL = _step("check that every standby replicates, so it can fail over again")
+_AS_ABOVE = "the new primary, as above. It must now list the rebuilt standby too"
 
 
 def standby_count(store: Component) -> int | None:
@@ -71,7 +72,11 @@ def steps_after_promotion(store: Component, commands: Commands) -> Iterator[Reco
     if standby_count(store) != 1:
         yield with_command(commands, _REPOINT, "repoint")
         yield _with_note(with_command(commands, _VERIFY, "verify"), _IF_MISSING)
-        yield from (clients, *rebuild, replace(verify_all, target="the new primary, as above. It must now list the rebuilt standby too", afterwards=""))
+        yield from (
+            clients,
+            *rebuild,
+            replace(verify_all, target=_AS_ABOVE, afterwards=""),
+        )
     elif replication_mode(store) == "async":
         yield from (clients, *rebuild, verify_all)
     else:  # commits hang until the old primary is back as the only standby

@@ -39,6 +39,7 @@ from archlint.plugin import (
 )
 from archlint.system.naming import instance_label
 lazy from archlint.analysis.host_losses import HostLoss, host_losses, shared_host_losses
+lazy from archlint.analysis.usage.shared_replicas import busy_on_average, is_guess, work_of
 lazy from archlint.checks.fixes.node_counts import survive_host_loss
 lazy from archlint.checks.laws.failures.host_loss import room_findings, total_loss_findings
 
@@ -311,5 +312,10 @@ def severity_of_shortage(component: Component, usage: Usage, analyses: Analyses)
     has_lag_limit = any(allowed_lag(consume, analyses.objectives) is not None for consume in usage.consumes)
     affects_slo = has_lag_limit or analyses.promises.concern(component) or analyses.promises.matters(component)
     mean_rates = [analyses.load.mean_of_topic_at_least(consume.topic) for consume in usage.consumes if consume.topic]
-    may_catch_up = bool(mean_rates) and not exceeds(sum(mean_rates), usage.limit)
+    mean = sum(mean_rates)
+    if usage.resource == "replicas" and isinstance(component, Service):
+        if is_guess(usage):
+            return INFO
+        mean = busy_on_average(work_of(component, analyses.load), analyses.load)
+    may_catch_up = bool(mean_rates) and not exceeds(mean, usage.limit)
     return WARNING if affects_slo and not may_catch_up else INFO

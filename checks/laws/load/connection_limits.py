@@ -149,12 +149,11 @@ def pools_exceed_connections(store: Component, analyses: Analyses) -> Iterator[F
         datastores:
           ledger: {connections: {max: 200}}
     """
-    if not isinstance(store, Network):
-        # Look for crowding up to 1x the declared peak. If even the fewest replicas cause it, it is reported below.
-        documented_limits = analyses.measures if stated(store.spec, "technology") else None
-        at_peak = crowded(store, analyses.load, to=1.0, measures=documented_limits)
-        if at_peak is not None and at_peak.by_load:
-            yield _peak_crowding_finding(store, at_peak, analyses)
+    # Look for crowding up to 1x the declared peak. If even the fewest replicas cause it, it is reported below.
+    documented_limits = analyses.measures if stated(store.spec, "technology") else None
+    at_peak = crowded(store, analyses.load, to=1.0, measures=documented_limits)
+    if at_peak is not None and at_peak.by_load and not isinstance(store, Network):
+        yield _peak_crowding_finding(store, at_peak, analyses)
 
     limit = connection_limit(store)
     pools = pools_at(store)
@@ -174,7 +173,7 @@ def pools_exceed_connections(store: Component, analyses: Analyses) -> Iterator[F
         finding = replace(finding, assumes=f"one node, because '{store.label}' doesn't set `nodes`")
     elif not isinstance(store, Network) and fullest_nodes(store).are_replicas and stated(store.spec, "nodes") is None:
         finding = replace(finding, assumes=f"one replica, because '{store.label}' doesn't set `nodes`")
-    yield finding
+    yield replace(finding, affects=() if at_peak is None else (store,))
 
 
 def _measured_peak_findings(server: Component, limit: ConnectionLimit, analyses: Analyses) -> Iterator[Finding]:
@@ -268,7 +267,6 @@ def _full_scale_finding(
         related=tuple(Related(pool.call, _describe_pool(pool), "pool.size") for pool in pools if pool.deploying),
         harm=4 if not unpooled and at_full_scale >= 2 * accepted else None,  # even half-full pools reach the limit
         when=4 if is_certain else None,  # most urgent: it happens at the declared load
-        affects=(),
     )
 
 

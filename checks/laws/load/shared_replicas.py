@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds
-from archlint.analysis.usage.shared_replicas import describe_shares, shared_usage, shares_of_work
+from archlint.analysis.usage.shared_replicas import describe_shares, is_guess, shared_usage, shares_of_work
 from archlint.checks.fixes.replica_counts import run_replicas
-from archlint.plugin import WARNING, Consume, Evidence, Finding, show
+from archlint.plugin import WARNING, Consume, Evidence, Finding, Trait, show
 
 
 def shared_replicas_finding(consume: Consume, analyses: Analyses) -> Finding | None:
@@ -37,4 +37,5 @@ def shared_replicas_finding(consume: Consume, analyses: Analyses) -> Finding | N
         formula="busy replicas = sum of rate / rate per replica, for requests and for each topic",
         remedy=run_replicas(service, int(at_least(usage.demand / NEAR).value), usage.demand, surge=1.0) + ".",
         assumes=usage.basis.assumes,
+        traits=(Trait.GUESS,) if is_guess(usage) else (),
     )

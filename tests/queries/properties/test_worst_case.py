@@ -191,7 +191,9 @@ def test_the_topics_of_a_worker_add_up(ask, capacity, cost, rate, fails):
     topics = f"a: {{load: {rate}/s}}, b: {{load: {rate}/s}}"
     manifest = f"services: {{worker: {{{worker}}}}}\nbrokers: {{bus: {{technology: sqs, topics: {{{topics}}}}}}}"
     assert rows(ask, manifest)["worker", "replicas"]["used"] == pytest.approx(2 * rate / 600)
-    assert ask(manifest, "headroom", "--fail-on=error").code == fails
+    # Without a capacity, nothing shows that the topics compete.
+    assert ask(manifest, "headroom", "--fail-on=error").code == (fails and bool(capacity))
+    assert ("May be saturated" in ask(manifest, "headroom").out) == (fails and not capacity)
     assert len(findings(ask, manifest, "LAW133")) == fails
 
 
@@ -227,3 +229,50 @@ def test_a_backlog_drains_with_what_requests_leave(ask):
     manifest = mixed("concurrency: 10, service_time: 50ms", "processing: 50ms", 100)
     (backlog,) = json.loads(ask(manifest, "impact", "--down=web", "--format=json").out)["messages"]
     assert backlog["catch_up"] == pytest.approx(60)
+
+
+WORKER = """
+flows: {order: {entry: bus/a, peak: 160/s, slo: {completion: 1m}}}
+services:
+  worker:
+    replicas: 12
+    zones: [a, b, c]
+    consumes: [{from: bus/a, per_instance: 50/s, lease: 10s, max_deliveries: 100, dead_letter: bus/dead}]
+brokers: {bus: {technology: sqs, topics: {a: {retention: 4d}, b: {retention: 4d, load: 200/s}, dead: {}}}}
+"""
+SECOND_TOPIC = "bus/dead}, {from: bus/b, per_instance: %d/s, dedupe: natural}]"
+SCALING = "replicas: {min: 3, max: 18}\n    autoscaling: {target: 80%%, reaction: %ds, startup: 60s}"
+STORE = "bus/dead}]\n    calls: [{to: db, timeout: 1s, pool: %d, through: [pooler]}]"
+POOLER = """
+datastores: {db: {technology: dynamodb}}
+networks: {pooler: {kind: pooler, nodes: 3, zones: [a, b, c], connections: {clients: 50}}}
+"""
+
+
+@pytest.mark.parametrize(
+    ("manifest", "met"),
+    [
+        # A zone leaves 8 replicas. The first topic keeps 3.2 busy, and the second 5 or 4.
+        (WORKER.replace("bus/dead}]", SECOND_TOPIC % 40), None),
+        (WORKER.replace("bus/dead}]", SECOND_TOPIC % 50), True),
+        # 4 replicas run, and a zone leaves 100/s for 160/s. Messages wait for 37.5% of the 180s or 150s.
+        (WORKER.replace("replicas: 12", SCALING % 120), None),
+        (WORKER.replace("replicas: 12", SCALING % 90), True),
+        # 12 replicas open 156 or 96 connections, and the pooler accepts 150.
+        (WORKER.replace("bus/dead}]", STORE % 13) + POOLER, None),
+        (WORKER.replace("bus/dead}]", STORE % 8) + POOLER, True),
+        # A message that fails returns when its lease ends.
+        (WORKER.replace("bus/dead}]", STORE % 8).replace("10s", "2m") + POOLER, None),
+    ],
+)
+def test_completion_is_the_worst_case(ask, manifest, met):
+    result = ask(manifest, "slo", "--format=json", "--fail-on=warning")
+    assert json.loads(result.out)["flows"][0]["completion"]["met"] is met
+    assert result.code == (met is None)
+
+
+@pytest.mark.parametrize(("pool", "fails"), [(30, True), (20, False)])
+def test_a_pooler_counts_the_consumers_that_the_load_starts(ask, pool, fails):
+    """1.5x the peak starts 6 replicas, and the pooler accepts 150 clients."""
+    manifest = WORKER.replace("replicas: 12", SCALING % 90).replace("bus/dead}]", STORE % pool) + POOLER
+    assert ask(manifest, "headroom", "--fail-on=1.5x").code == fails
