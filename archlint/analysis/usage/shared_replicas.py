@@ -17,9 +17,6 @@ from archlint.analysis.values import Known
 from archlint.common.phrases import listed
 from archlint.system.elements import Component, Consume, Service, given, stated
 
-SHARED = "replicas"
-"""The resource that all the work of a service shares."""
-
 
 class Work(Struct, frozen=True):
     """The replicas that a service's requests, or the messages of one `consumes` entry, keep fully busy.
@@ -94,7 +91,7 @@ def shared_usage(service: Component, load: Load) -> Usage | None:
     running = size.value.most if growth is None else growth.count(1.0)
     return Usage(
         service,
-        resource=SHARED,
+        resource="replicas",
         field="replicas",
         unit="",
         peak=sum(max(part.at_peak, part.sustained) if is_worker else part.at_peak for part in work),
@@ -110,7 +107,7 @@ def shared_usage(service: Component, load: Load) -> Usage | None:
 
 def is_guess(usage: Usage) -> bool:
     """Return whether the usage adds up topics although their service declares no capacity that they compete for."""
-    return usage.resource == SHARED and stated(usage.element.spec, "capacity") is None
+    return usage.resource == "replicas" and stated(usage.element.spec, "capacity") is None
 
 
 def usage_before_scaling(service: Service, load: Load) -> Usage | None:
@@ -121,7 +118,7 @@ def usage_before_scaling(service: Service, load: Load) -> Usage | None:
     if growth is None:
         return None
     running = growth.count(1.0)
-    return Usage(service, SHARED, "replicas", "", busy, each=1.0, serving=running, running=running, growth=growth)
+    return Usage(service, "replicas", "replicas", "", busy, each=1.0, serving=running, running=running, growth=growth)
 
 
 def _growth(service: Service, size: Scale, load: Load) -> Growth | None:

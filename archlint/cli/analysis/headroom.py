@@ -74,11 +74,10 @@ def command(context: click.Context, /, to: float, after: str | None, format: str
     needed = fail_on if isinstance(fail_on, float) else None
     level = fail_on if needed is None else "error"  # `--fail-on 2x`: a limit below that load is an error
     needed_factor = needed or 1.0
+    decisive = 1 / BUSY if level == "warning" else needed_factor  # the search must reach the load that decides
     show_all = context.get_parameter_source("to") is click.core.ParameterSource.COMMANDLINE
     with progress("computing"):
-        result = headroom(
-            workspace.analyses, request, max(to, needed_factor, 1 / BUSY if level == "warning" else 1.0), after
-        )
+        result = headroom(workspace.analyses, request, max(to, decisive), after)
         found_no_limit = result.loaded and result.is_complete and not result.limits
         if found_no_limit and format == "text" and not show_all and fail_on is None:
             # A reader still wants to know the first bottleneck, however far away it is.

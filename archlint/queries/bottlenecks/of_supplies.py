@@ -182,10 +182,9 @@ def _how_to_raise(usage: Usage, curve: UsageCurve, start: Multiple) -> tuple[str
         field, enough = _more_consumers(usage.element, usage, curve.loss)
         return field, enough, ""
     if isinstance(usage.element, Service) and usage.resource == "rate":
-        overloaded_usage = at_highest_overload(curve.at(1.0, None), curve.loss) if usage.serving else usage
-        if start.at >= 1:
-            overloaded_usage = curve.at(start.at * JUST_ABOVE, None)
-        return _more_replicas(usage.element, overloaded_usage)
+        if start.at < 1:
+            return _more_replicas(usage.element, at_highest_overload(curve.at(1.0, None), curve.loss))
+        return _more_replicas(usage.element, curve.at(start.at * JUST_ABOVE, None))
     if usage.resource == "replicas" and curve.loss and usage.growth and usage.running < usage.growth.size.most:
         return "replicas.min", "", ""
     if usage.consumes or usage.resource == "replicas":
@@ -196,7 +195,7 @@ def _how_to_raise(usage: Usage, curve: UsageCurve, start: Multiple) -> tuple[str
 
 
 def _basis_notes(curve: UsageCurve, start: Multiple, name: str, sweep: Sweep) -> Iterator[str]:
-    """Yield which instances a row counts, and what it assumes."""
+    """Yield what a row counts, and what it assumes."""
     usage = curve.today
     if usage.imbalance > NOTABLY_UNEVEN:
         group = usage.if_even.used_at_peak
@@ -206,7 +205,12 @@ def _basis_notes(curve: UsageCurve, start: Multiple, name: str, sweep: Sweep) ->
     if usage.basis.assumes:
         subject = "That" if usage.resource == "replicas" else "The consumer limit"
         yield f"{subject} assumes that {usage.basis.assumes}"
+    yield from _scaling_notes(curve, start, name)
 
+
+def _scaling_notes(curve: UsageCurve, start: Multiple, name: str) -> Iterator[str]:
+    """Yield how many replicas of an autoscaled service a row counts."""
+    usage = curve.today
     if start.by_load and start.at < 1 and not usage.is_overloaded and usage.growth is not None:
         first = curve.at(start.at * JUST_ABOVE, curve.loss)
         kept = f" and keeps {show(first.serving)}" if curve.loss else ""
