@@ -138,7 +138,7 @@ def manual_failover_steps(
 def _steps_with_commands(component: Component, commands: Commands, takeover: RecoveryStep) -> Iterator[RecoveryStep]:
     """Yield the takeover with its command. If a command compares the standbys, each part is a step of its own."""
     has_shell = offers(component, "shell")
-    once_stopped = "if the old primary is stopped or cut off" if has_shell else "if all writers are stopped"
+    once_stopped = f"if you were able to stop {'the old primary or it has exited' if has_shell else 'all writers'}"
     do = f"{once_stopped}, find {_NEWEST_STANDBY}"
     compare = RecoveryStep(do, command="", cost=NO_COST, undo=NOT_NEEDED, by=ON_CALL, _stage="compare")
     compare = with_command(commands, compare, "position")
