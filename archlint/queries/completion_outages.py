@@ -73,7 +73,7 @@ def background_elements(flow: Flow, analyses: Analyses) -> set[Element]:
     brokers = (part.broker for part in work if isinstance(part, Topic))
     calls = (part for part in work if isinstance(part, Call) and part.caller in components)
     edges = (edge for part in work if isinstance(part, Component) for edge in part.outgoing)
-    sagas = (edge.item for edge in edges if isinstance(edge.item, Transaction) and not edge.hard)
+    sagas = (edge.item for edge in edges if isinstance(edge.item, Transaction) and not edge.fails_requests)
     return {*filter(reach.needing, components), *calls, *messaging, *brokers, *sagas}
 
 

@@ -32,6 +32,7 @@ from archlint.plugin import (
 lazy from archlint.checks.fixes.spare_replicas import edit_copies
 
 _PRIMARY_AND_TWO_STANDBYS = 3
+_MAX_NAMES = 12  # a longer list is no better as an example
 _MAX_STEM_LENGTH = 50  # PostgreSQL truncates an `application_name` to 63 bytes
 
 
@@ -79,7 +80,7 @@ def _node_names(store: Component) -> list[str]:
         stem = f"node{stem}"
     if stem[-1].isdigit():
         stem += "_"
-    count = max(_PRIMARY_AND_TWO_STANDBYS, replication_of(store).most_copies or 0)
+    count = min(_MAX_NAMES, max(_PRIMARY_AND_TWO_STANDBYS, replication_of(store).most_copies or 0))
     return [f"{stem}{number}" for number in range(1, count + 1)]
 
 

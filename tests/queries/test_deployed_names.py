@@ -128,7 +128,9 @@ def test_no_command_of_any_technology_gets_the_label(pages, technologies, monkey
     monkeypatch.setattr(Commands, "actions", fill_all)
     pages(CASES[case][0])
     assert filled
-    assert [command for command in filled if re.search(r"[Ll]abel|\$(?!settings)", command)] == []
+    # `name=$(...)` and `"$name"` are the shell's own.
+    without_shell_variables = (re.sub(r'^(\w+)=\$\((.*)"\$\1"', r"\2", command) for command in filled)
+    assert [command for command in without_shell_variables if re.search(r"[Ll]abel|\$(?!settings)", command)] == []
 
 
 def test_a_hand_written_name_is_marked_as_assumed(pages):

@@ -119,6 +119,9 @@ def test_a_shortage_on_another_topic_of_the_worker_changes_nothing(ask):
     values = (
         "brokers.bus.topics={orders: {}, exports: {}}",
         "services.worker.consumes=[{from: bus/orders, per_instance: 200/s}, {from: bus/exports, per_instance: 30/s}]",
+        # The exports need few of the workers, so the topics don't compete.
+        "services.worker.capacity.concurrency=50",
+        "services.worker.consumes[bus/exports].processing=10ms",
     )
     assert ask(manifest, "check --select LAW028", *values)["findings"]
     verdicts = {flow["flow"]: flow["completion"]["met"] for flow in ask(manifest, "slo", *values)["flows"]}

@@ -359,7 +359,7 @@ guarantees:
     key: synchronous_standby_names
     default: "none"
     kept_by: ["*"]
-    remedy: Run two standbys, and on every node set `synchronous_standby_names` to a list of all node names, such as `ANY 1 (db1, db2, db3)`. With only one standby, its failure blocks all commits.
+    remedy: Run two standbys, and on every node set `synchronous_standby_names` to `ANY 1 (db1, db2, db3)`, using the names of all your nodes. With only one standby, its failure blocks all commits.
     otherwise: commits don't wait for a standby, so a failover loses the latest ones
     source: {title: "PostgreSQL 16 documentation: Write-ahead log settings", url: "https://www.postgresql.org/docs/16/runtime-config-wal.html", year: 2024}
   # Patroni's strict mode, wherever a manifest shows that Patroni or a similar failover manager runs the server.
@@ -585,7 +585,7 @@ behaviours:
   - {does: has-a-change-log, source: {title: "Debezium documentation: Source connectors", url: "https://github.com/debezium/debezium/blob/00b80a74a0bc8e9f6d28f0244b4e1f3308ecc719/documentation/modules/ROOT/pages/connectors/index.adoc", year: 2026}}
   - {does: has-one-leader, source: *replication}
   - {does: blocks-without-a-standby, source: {title: "Patroni documentation: Replication modes", url: "https://github.com/patroni/patroni/blob/master/docs/replication_modes.rst", year: 2026}}
-  - {does: acknowledges-cancelled-commits, note: with only a warning, source: {title: "PostgreSQL source: syncrep.c, SyncRepWaitForLSN", url: "https://github.com/postgres/postgres/blob/0038c1e2181b520a9307aae6587e110468072392/src/backend/replication/syncrep.c", year: 2016}}
+  - {does: acknowledges-cancelled-commits, source: {title: "PostgreSQL source: syncrep.c, SyncRepWaitForLSN", url: "https://github.com/postgres/postgres/blob/0038c1e2181b520a9307aae6587e110468072392/src/backend/replication/syncrep.c", year: 2016}}
   - {does: locks-rows, source: {title: "PostgreSQL documentation: Explicit locking", url: "https://www.postgresql.org/docs/15/explicit-locking.html", year: 2026}}
   - {does: has-connection-poolers, source: {title: "PgBouncer README", url: "https://github.com/pgbouncer/pgbouncer/blob/13a344f26253/README.md", year: 2026}}
   - {does: has-signed-integers, source: {title: "PostgreSQL documentation: Numeric types", url: "https://www.postgresql.org/docs/15/datatype-numeric.html", year: 2026}}

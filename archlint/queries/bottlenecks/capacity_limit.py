@@ -117,7 +117,8 @@ class CapacityLimit(Struct, frozen=True):
         """Return whether a load up to today's peak reaches the limit."""
         # Connections that only one more replica would exceed aren't saturated.
         has_free_connections = self.by_replicas and self.used is not None and self.used < 1
-        return self.at <= 1 and not has_free_connections
+        admits_the_peak = self.resource == "rate limit" and not exceeds(1.0, self.at)  # it allows exactly its rate
+        return self.at <= 1 and not has_free_connections and not admits_the_peak
 
     @property
     def fits_at_peak_only(self) -> bool:

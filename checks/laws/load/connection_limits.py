@@ -152,7 +152,7 @@ def pools_exceed_connections(store: Component, analyses: Analyses) -> Iterator[F
     # Look for crowding up to 1x the declared peak. If even the fewest replicas cause it, it is reported below.
     documented_limits = analyses.measures if stated(store.spec, "technology") else None
     at_peak = crowded(store, analyses.load, to=1.0, measures=documented_limits)
-    if at_peak is not None and at_peak.by_load and not isinstance(store, Network):
+    if at_peak is not None and at_peak.by_load:
         yield _peak_crowding_finding(store, at_peak, analyses)
 
     limit = connection_limit(store)

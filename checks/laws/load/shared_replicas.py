@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds
 from archlint.analysis.usage.shared_replicas import describe_shares, is_guess, shared_usage, shares_of_work
-from archlint.checks.fixes.replica_counts import run_replicas
+from archlint.checks.fixes.replica_counts import replica_count_field, run_replicas
 from archlint.plugin import WARNING, Consume, Evidence, Finding, Trait, show
 
 
@@ -23,8 +23,8 @@ def shared_replicas_finding(consume: Consume, analyses: Analyses) -> Finding | N
     used = show(usage.used, "fraction")
     when = "on average" if usage.kind_of_demand == "sustained" else "at peak"
     return Finding(
-        at=consume,
-        field="instances",
+        at=service,
+        field=replica_count_field(service),
         key=usage.resource,
         severity=WARNING,
         summary=f"'{service.label}' needs {used} of its replicas for all its work",
@@ -37,5 +37,6 @@ def shared_replicas_finding(consume: Consume, analyses: Analyses) -> Finding | N
         formula="busy replicas = sum of rate / rate per replica, for requests and for each topic",
         remedy=run_replicas(service, int(at_least(usage.demand / NEAR).value), usage.demand, surge=1.0) + ".",
         assumes=usage.basis.assumes,
+        affects=tuple(source for source, _ in shares),
         traits=(Trait.GUESS,) if is_guess(usage) else (),
     )

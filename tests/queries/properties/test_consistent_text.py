@@ -119,4 +119,6 @@ def test_latency_is_only_likely_without_that_of_the_entry_point(text, values, ve
 
 @pytest.mark.parametrize(("peak", "field"), [("peak: 80/s, ", "share"), ("", "rate")])
 def test_completion_asks_for_the_field_that_gives_the_load(text, peak, field):
-    assert f"set `{field}` on each publisher" in text(ORDERS.replace("peak: 80/s, ", peak), "slo")
+    # A known risk would come before the question.
+    manifest = ORDERS.replace("30/s", "60/s").replace("{to: bus/placed}", "{to: bus/placed, via: outbox}")
+    assert f"set `{field}` on each publisher" in text(manifest.replace("peak: 80/s, ", peak), "slo")

@@ -149,7 +149,7 @@ def promised(run, flow, manifest):
 
 @pytest.mark.parametrize(("writes", "met"), [("90/s", None), ("110/s", True)])
 def test_an_overload_by_queued_work_leaves_the_verdicts_open(run, writes, met):
-    manifest = QUEUED.replace("200/s", writes)
+    manifest = QUEUED.replace("200/s", writes).replace("40/s", "80/s")  # two consumers must be enough, too
     assert promised(run, "send", manifest)["completion"]["met"] is met
     assert promised(run, "read", manifest.replace(", share: 100%", ""))["met"] is met
 
