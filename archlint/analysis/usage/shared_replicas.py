@@ -69,10 +69,9 @@ def _work_of_messages(consume: Consume, replicas: int, load: Load) -> Work | Non
             f"the consumers of '{consume.consumer.label}' fill their replica at `per_instance`. "
             "If not, set `processing.mean` and `capacity.concurrency`"
         )
-    handled = min(group.peak, group.if_even.limit)  # further messages wait in the topic
-    return Work(
-        consume, handled * replicas_per_message, group.demand * replicas_per_message, replicas_per_message, assumes
-    )
+    # Messages beyond the consumers' own limit wait in the topic.
+    at_peak, sustained = (min(rate, group.if_even.limit) * replicas_per_message for rate in (group.peak, group.demand))
+    return Work(consume, at_peak, sustained, replicas_per_message, assumes)
 
 
 def shared_usage(service: Component, load: Load) -> Usage | None:
@@ -94,7 +93,7 @@ def shared_usage(service: Component, load: Load) -> Usage | None:
         resource="replicas",
         field="replicas",
         unit="",
-        peak=sum(max(part.at_peak, part.sustained) if is_worker else part.at_peak for part in work),
+        peak=sum(part.at_peak for part in work),
         # Consumers don't make way for requests, so a queue only absorbs the peak of a worker.
         sustained=sum(part.sustained for part in work) if is_worker else None,
         each=1.0,

@@ -401,17 +401,19 @@ def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Ite
     if has_no_instances(consume) and all(map(has_no_instances, sharing(consume))):
         yield from stopped_group_findings(consume, analyses)
         return
-    other_finding = _shared_replicas_finding(consume, analyses) or _measured_lag_finding(consume, analyses)
+    if shared := _shared_replicas_finding(consume, analyses):
+        yield replace(shared, rule="slow")
+    lag_finding = _measured_lag_finding(consume, analyses)
     try:
         rate_finding = _slow_consumers_finding(consume, analyses) or _slow_service_finding(consume, analyses)
     except AbsentOperand:
         raise  # a kind of `NotApplicable` that means a bug in this check, so it must not be swallowed below
     except NotApplicable, Unknown:
-        # These are worth reporting even if the consumer's own rates can't be compared.
-        if other_finding is None:
+        # A measured lag is worth reporting even if the rates can't be compared.
+        if lag_finding is None and shared is None:
             raise
         rate_finding = None
-    if finding := rate_finding or other_finding:
+    if finding := rate_finding or lag_finding:
         yield replace(finding, rule="slow")
 
 

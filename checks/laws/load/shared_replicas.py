@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds
+from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.usage.shared_replicas import describe_shares, is_guess, shared_usage, shares_of_work
 from archlint.checks.fixes.replica_counts import replica_count_field, run_replicas
-from archlint.plugin import WARNING, Consume, Evidence, Finding, Trait, show
+from archlint.plugin import WARNING, Consume, Evidence, Finding, Service, Trait, given, show
 
 
 def shared_replicas_finding(consume: Consume, analyses: Analyses) -> Finding | None:
@@ -17,8 +18,7 @@ def shared_replicas_finding(consume: Consume, analyses: Analyses) -> Finding | N
         return None
     shares = shares_of_work(usage, analyses.load)
     first_consume = next(source for source, _ in shares if isinstance(source, Consume))
-    # Work that is too much by itself has its own finding.
-    if consume is not first_consume or any(exceeds(share, 1.0) for _, share in shares):
+    if consume is not first_consume or any(_has_own_finding(source, share, analyses) for source, share in shares):
         return None
     used = show(usage.used, "fraction")
     when = "on average" if usage.kind_of_demand == "sustained" else "at peak"
@@ -40,3 +40,10 @@ def shared_replicas_finding(consume: Consume, analyses: Analyses) -> Finding | N
         affects=tuple(source for source, _ in shares),
         traits=(Trait.GUESS,) if is_guess(usage) else (),
     )
+
+
+def _has_own_finding(source: Service | Consume, share: float, analyses: Analyses) -> bool:
+    """Return whether one kind of work is too much for the replicas by itself."""
+    if isinstance(source, Consume):
+        return not exceeds(1.0, share) and given(consumer_usage(source, analyses.load)).is_overloaded
+    return exceeds(share, 1.0)

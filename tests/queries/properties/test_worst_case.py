@@ -224,6 +224,11 @@ def test_no_fix_leaves_too_few_consumers(ask, peak, is_advised):
     assert ("`replicas.max`" in report) == is_advised
 
 
+def test_a_consumer_that_is_too_slow_by_itself_has_one_finding(ask):
+    found = findings(ask, mixed("per_replica: 200/s", "per_instance: 100/s", 400), "LAW133")
+    assert [finding["exposure"] for finding in found] == [pytest.approx(400 / 300)]
+
+
 def test_a_backlog_drains_with_what_requests_leave(ask):
     """Requests leave one replica, or 200/s. With 100/s arriving, a minute's backlog takes another minute."""
     manifest = mixed("concurrency: 10, service_time: 50ms", "processing: 50ms", 100)
