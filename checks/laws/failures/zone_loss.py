@@ -169,7 +169,8 @@ def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Fi
     severity = WARNING if matters else INFO
     healthy = loss.usage(loss.count)
     is_at_peak = loss.multiple == 1
-    demand = f"Peak load is {'' if known else 'at least '}{offered}" if is_at_peak else f"Load is then {offered}"
+    bound = "" if known else "at least "
+    demand = f"Peak load is {bound}{offered}" if is_at_peak else f"Load is then {offered}"
     return Finding(
         at=loss.service,
         field=loss.field,
