@@ -303,16 +303,15 @@ def _other_limits(sweep: Sweep, limits: Iterable[CapacityLimit]) -> Iterator[Oth
     connections = {limit.component: limit for limit in limits if limit.resource == "connections"}
     for raised in (*sweep.other_limits, *pools_over_limit(sweep), *measured_lags(sweep)):
         text = f"{raised.finding.summary} ({raised.check.code})"
-        severity = raised.finding.severity or raised.check.severity
         server = server_out_of_connections(raised, sweep.today)
         connection_row = None if server is None else connections.get(server.label)
         table_shows_it_exceeded = connection_row is not None and connection_row.at < 1
         if table_shows_it_exceeded:
             continue
         if server is not None and (when := when_pools_overflow(server, sweep.today)):
-            yield OtherLimit(f"{when}, {text}", severity, is_at_full_scale=True)
+            yield OtherLimit(f"{when}, {text}", raised.severity, is_at_full_scale=True)
         elif connection_row is None:
-            yield OtherLimit(text, severity)
+            yield OtherLimit(text, raised.severity)
 
 
 def _concerns_own(limit: CapacityLimit, analyses: Analyses) -> bool:

@@ -137,8 +137,5 @@ def exposure(raised: Raised) -> float:
 
 def _is_overload(raised: Raised) -> bool:
     """Return whether a finding reports demand over a limit, and not only over a warning threshold."""
-    finding = raised.finding
-    check = raised.check
-    severity = check.severity if finding.severity is None else finding.severity
-    is_early_warning = severity != ERROR and check.code in WARN_BEFORE_LIMIT
+    is_early_warning = raised.severity != ERROR and raised.check.code in WARN_BEFORE_LIMIT
     return not is_early_warning and is_over(exposure(raised))

@@ -304,7 +304,7 @@ def _working_set_share(raised: Raised) -> float:
 
 def _is_held_at_the_limit(raised: Raised) -> bool:
     """Return whether a finding is only a warning at no more than 100% usage, as when a rate limit caps the load."""
-    return not exceeds(exposure(raised), 1.0) and (raised.finding.severity or raised.check.severity) != ERROR
+    return not exceeds(exposure(raised), 1.0) and raised.severity != ERROR
 
 
 def _depends_on_load(today: Raised, at_highest_load: Raised | None) -> bool:
